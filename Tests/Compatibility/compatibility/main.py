@@ -6,7 +6,7 @@ import sys
 import tempfile
 from pathlib import Path
 
-from . import commands, first_clients, help, library, metrics, packages, recorded, routes, settings, stored, upgrade
+from . import commands, first_clients, help, library, metrics, packages, recorded, routes, settings, shared_queue, stored, upgrade
 from .cluster import Failed, Program
 from .ordered import Ordered
 from .runner import Check, Runner
@@ -76,6 +76,7 @@ def run():
     signal.signal(signal.SIGINT, signal.default_int_handler)
     releases = recorded.releases()
     checks = [check for release in releases for check in surface_checks(arguments.program, release)]
+    checks += [queue_check(arguments.program, release) for release in releases if (recorded.HERE / release / packages.PACKED).exists()]
     checks += data_checks(arguments.program)
     if arguments.modules:
         checks += [library_check(arguments.modules, release) for release in releases]
@@ -87,6 +88,15 @@ def run():
     runner.run(chosen)
     print(f"{runner.passed} passed, {runner.failed} failed")
     sys.exit(1 if runner.failed else 0)
+
+
+def queue_check(path, release):
+    """The check of a queue that programs with a release's packages share with programs with today's."""
+    return Check(
+        "Programs with the released and the new packages share a queue, and each job has one result",
+        f"{release}/{packages.PACKED}",
+        lambda folder: shared_queue.check(release, program_in(folder, path), folder),
+    )
 
 
 def library_check(modules, release):

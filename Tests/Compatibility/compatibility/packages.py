@@ -164,24 +164,33 @@ def results(language, programs, packages, cluster):
     - programs: the folder with the program.
     - packages: the folder that has the package below it.
     """
-    program = programs / PROGRAMS[language]
-    if language == "javascript":
-        # As npm installs it.
-        installed = programs / "node_modules/starling"
-        installed.parent.mkdir(exist_ok=True)
-        installed.unlink(missing_ok=True)
-        installed.symlink_to(packages / JAVASCRIPT)
+    install(programs, packages)
+    return dict(map(json.loads, output(language, programs / PROGRAMS[language], packages, cluster).splitlines()))
+
+
+def install(programs, packages):
+    """Links the JavaScript package into the folder of the programs, where npm would install it."""
+    installed = programs / "node_modules/starling"
+    installed.parent.mkdir(parents=True, exist_ok=True)
+    installed.unlink(missing_ok=True)
+    installed.symlink_to(packages / JAVASCRIPT)
+
+
+def output(language, program, packages, cluster, arguments=()):
+    """Runs a program that must succeed, and returns its output."""
     command = sys.executable if language == "python" else shutil.which("node")
     if not command:
         raise Failed("Node.js is missing: script/bootstrap test installs it")
     variables = {**cluster.program.environment, "STARLING_CLIENT_FILE": str(cluster.plan / "client.json")}
     try:
-        result = subprocess.run([command, program], env=environment(packages, variables), capture_output=True, text=True, timeout=ANSWERING)
+        result = subprocess.run(
+            [command, program, *arguments], env=environment(packages, variables), capture_output=True, text=True, timeout=ANSWERING
+        )
     except subprocess.TimeoutExpired as late:
         raise Failed(f"{program.name} did not end within {ANSWERING} s; it printed: {(late.stdout or b'').decode()[-600:]}") from None
     if result.returncode:
         raise Failed(f"{program.name} ended with {result.returncode}: {result.stderr.strip()[-600:]}")
-    return dict(map(json.loads, result.stdout.splitlines()))
+    return result.stdout
 
 
 def record_programs(release, program, folder):
