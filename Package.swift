@@ -282,7 +282,7 @@ let package = Package(
         tests("ZlibTests", ["Zlib"]),
         tests(
             "TupleSpaceTests",
-            ["TestPlan", "TupleSpace", "ByteCoding", "CRE2", "TupleStoreConformance", "ReferenceModel"]),
+            ["TestPlan", "TupleSpace", "ByteCoding", "CMemory", "CRE2", "TupleStoreConformance", "ReferenceModel"]),
         tests("TupleJSONTests", ["TupleJSON", "TupleSpace", "ByteCoding"]),
         tests("ClientProtocolTests", ["ClientProtocol", "TupleSpace", "ByteCoding"]),
         tests("WriteAheadLogTests", ["WriteAheadLog", "Simulation", "Raft", "ByteCoding"]),
@@ -362,7 +362,8 @@ let package = Package(
                 "Microblog/conversation.py", "Microblog/mastodon_arrangements.py", "Microblog/mastodon_daily.py",
                 "Microblog/mastodon_functions.py", "Microblog/mastodon_py.py", "Microblog/people.py",
                 "Microblog/streams.py", "Microblog/support.py", "Microblog/toot_cli.py", "Browser/journey.py",
-                "Federation/peer.py", "Federation/being_followed.py",
+                "Browser/browsing.py", "Browser/people.py", "Federation/peer.py", "Federation/being_followed.py",
+                "Federation/following.py", "Federation/moving.py",
             ]),
         tests("ChaosTests", ["chaos-clients"]),
         tests(

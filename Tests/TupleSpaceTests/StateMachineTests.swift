@@ -274,7 +274,7 @@ struct OrderedChunksTests {
                 list.remove(id)
                 plain.remove(id)
             }
-            #expect(list.count == plain.count && list.isEmpty == plain.isEmpty)
+            #expect(list.count == plain.count && list.only == (plain.count == 1 ? plain.first : nil))
             guard round % 50 == 0 else { continue }
             let (above, below) = (UInt64(chance.below(3_000)), UInt64(chance.below(3_000)))
             for isDescending in [false, true] {

@@ -105,20 +105,38 @@ struct OrderedChunks<Element: Comparable & BitwiseCopyable & Sendable>: Sendable
         let place = chunks[index].lowerBound(element)
         guard place < chunks[index].items.count, chunks[index].items[place] == element else { return false }
         count -= 1
-        if chunks[index].count == 1 {
+        guard chunks[index].count > 1 else {
             removeChunk(index)
-        } else if place == chunks[index].head {
+            return true
+        }
+        if place == chunks[index].head {
             chunks[index].head += 1
         } else {
             chunks[index].items.remove(at: place)
             if place == chunks[index].items.count { chunks[index].last = chunks[index].items[place - 1] }
         }
+        shrink(index)
         return true
+    }
+
+    /// Frees the memory of a chunk that is three quarters empty. The limit of memory counts only the tuples that exist, so those that were removed
+    /// must leave nothing behind. The last chunk keeps some room, because it grows.
+    private mutating func shrink(_ index: Int) {
+        let capacity = chunks[index].items.capacity
+        guard chunks[index].count * 4 <= capacity, capacity > (index == chunks.count - 1 ? 24 : 4) else { return }
+        chunks[index].items = Self.copy(chunks[index].items[chunks[index].head...])
+        chunks[index].head = 0
+    }
+
+    /// An array without spare room. `ContiguousArray.init` may share the storage of the slice.
+    private static func copy<Item>(_ slice: ArraySlice<Item>) -> ContiguousArray<Item> {
+        slice.withUnsafeBufferPointer { ContiguousArray($0) }
     }
 
     private mutating func removeChunk(_ index: Int) {
         guard chunks.count == 1 else {
             chunks.remove(at: index)
+            if chunks.count * 4 <= chunks.capacity { chunks = Self.copy(chunks[...]) }
             return
         }
         chunks[0].items.removeAll(keepingCapacity: chunks[0].items.capacity <= 64)

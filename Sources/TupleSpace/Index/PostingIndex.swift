@@ -151,8 +151,9 @@ extension PostingIndex.Shard {
         guard value >= PostingIndex.listMark else { return }
         let place = Int(value & ~PostingIndex.listMark)
         lists[place].remove(id)
-        guard lists[place].isEmpty else { return }
-        table.remove(key)
+        guard let last = lists[place].only else { return }
+        table.set(key, last)
+        lists[place] = PostingList()
         free.append(place)
     }
 }

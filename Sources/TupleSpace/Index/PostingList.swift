@@ -8,7 +8,8 @@ struct PostingList: Sendable {
     private var newestCount = 0
 
     var count: Int { older.count + newestCount }
-    var isEmpty: Bool { count == 0 }
+    /// The id of a list that has exactly one.
+    var only: UInt64? { count != 1 ? nil : newestCount == 1 ? newest[0] : older.first }
 
     /// Does nothing if the list has the id.
     mutating func insert(_ id: UInt64) {
@@ -28,10 +29,22 @@ struct PostingList: Sendable {
     }
 
     mutating func remove(_ id: UInt64) {
-        guard newestCount > 0, id >= newest[0] else {
-            older.remove(id)
-            return
+        let wasLong = !older.isEmpty
+        if newestCount > 0, id >= newest[0] { removeNewest(id) } else { older.remove(id) }
+        if wasLong, older.isEmpty || count <= 4 { freeOlder() }
+    }
+
+    /// Moves the few remaining ids into the list itself, and frees their memory.
+    private mutating func freeOlder() {
+        var short = PostingList()
+        forEach { id in
+            short.insert(id)
+            return true
         }
+        self = short
+    }
+
+    private mutating func removeNewest(_ id: UInt64) {
         guard let place = (0..<newestCount).first(where: { newest[$0] == id }) else { return }
         newestCount -= 1
         for next in place..<newestCount { newest[next] = newest[next + 1] }
