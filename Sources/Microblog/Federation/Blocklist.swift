@@ -139,9 +139,10 @@ package struct Blocklist: Sendable {
         }
         // Spreadsheets also write empty rows.
         guard let fields = row.first?.fields else { return }
-        // Some lists have all servers in one line.
+        // Some lists have all servers in one line. But a link or an account after a server is the reason for its rule.
         let names = fields.filter { !$0.isEmpty }
-        if names.count > 1, names.allSatisfy({ (try? ServerName.read($0)) != nil }) {
+        let hasReason = names.dropFirst().contains { $0.contains("/") || $0.contains("@") }
+        if names.count > 1, !hasReason, names.allSatisfy({ (try? ServerName.read($0)) != nil }) {
             for name in names { add(name, nil, RuleChange(), usual: kind) }
             return
         }

@@ -78,6 +78,13 @@ struct BlocklistTests {
         #expect(try read(text) == ["a.example block", "b.example block", "c.example block"], "\(text)")
     }
 
+    @Test(
+        "do not block the server of a reason", arguments: ["https://good.example/@admin/1", "reporter@good.example"],
+        [",", " "])
+    func reasons(_ reason: String, _ separator: String) throws {
+        #expect(try read("bad.example\(separator)\(reason)") == ["bad.example block \(reason)"])
+    }
+
     @Test("in JSON may have comments and severities")
     func json() throws {
         let text = #" [{"domain":"a.example","public_comment":"","comment":"rude","severity":"silence"},{"x":1}] "#
