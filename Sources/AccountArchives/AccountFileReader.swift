@@ -242,7 +242,7 @@ package struct AccountFileReader {
         }
         for row in list.rows {
             if list.kind == .domains {
-                if let host = list.text(.domain, row) { export.personal.blockedHosts.append(host) }
+                if let host = list.text(.domain, row), list.isBlocked(row) { export.personal.blockedHosts.append(host) }
                 continue
             }
             if list.kind == .bookmarks {

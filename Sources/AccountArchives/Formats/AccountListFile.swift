@@ -19,11 +19,12 @@ struct AccountListFile {
         case list = "list name"
         case post = "uri"
         case domain
+        case severity
 
         /// The kind of list that alone has this column; nil if several have it.
         fileprivate var kind: Kind? {
             switch self {
-            case .account: nil
+            case .account, .severity: nil
             case .showsBoosts, .notifies, .languages: .following
             case .hidesNotifications: .muted
             case .list: .lists
@@ -34,7 +35,7 @@ struct AccountListFile {
 
         fileprivate var header: String {
             switch self {
-            case .post, .domain: "#\(rawValue)"
+            case .post, .domain, .severity: "#\(rawValue)"
             default: rawValue.prefix(1).uppercased() + rawValue.dropFirst()
             }
         }
@@ -57,6 +58,12 @@ struct AccountListFile {
         if kinds.contains(.domains) {
             // A list of people may also name their servers. Not all people there are meant.
             guard columns[.account] == nil, !rows.contains(where: Self.hasAccount) else { return nil }
+            // Admins also export the servers that they allow. Blocking those would end all follows with their people.
+            guard Self.saysBlocked(fileName: fileName) else {
+                throw .unreadable(
+                    "its name does not say that you block these servers. If you do, rename it to blocked_domains.csv, and choose it again"
+                )
+            }
             kind = .domains
         } else if let kind = kinds.first, kinds.count == 1 {
             self.kind = kind
@@ -86,6 +93,11 @@ struct AccountListFile {
     /// somebody here may be called like it.
     func isMixedUp(_ row: SeparatedText.Row) -> Bool {
         Self.hasAccount(row) && text(.account, row)?.utf8.contains(UInt8(ascii: "@")) == false
+    }
+
+    /// Whether the row's server is blocked. An admin's list also has servers that are only limited.
+    func isBlocked(_ row: SeparatedText.Row) -> Bool {
+        text(.severity, row).map { ["suspend", "block"].contains($0.lowercased()) } ?? true
     }
 
     // MARK: - Columns
@@ -132,6 +144,11 @@ struct AccountListFile {
         // `blocked_domains.csv` and `block lists.csv` are no lists of another kind.
         if kinds.contains(.domains) { return [.domains] }
         return kinds.count > 1 ? kinds.subtracting([.lists]) : kinds
+    }
+
+    private static func saysBlocked(fileName: String) -> Bool {
+        let words = fileName.lowercased().split { !$0.isLetter }
+        return words.contains { kind($0) == .blocked } && !kinds(fileName: fileName).contains(.following)
     }
 
     private static func kind(_ word: Substring) -> Kind? {

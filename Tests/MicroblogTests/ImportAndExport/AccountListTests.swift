@@ -134,16 +134,21 @@ struct AccountListTests {
 
     @Test("blocked servers are taken if people here can follow others there")
     func servers() throws {
-        func read(_ text: String) throws -> [String] {
+        func read(_ text: String, name: String = "blocked_domains.csv") throws -> [String] {
             var reader = AccountFileReader(address: "https://here.example")
             reader.isFederated = true
             try reader.add(Array(text.utf8))
-            try reader.end(fileName: "blocked_domains.csv")
+            try reader.end(fileName: name)
             return reader.export.personal.blockedHosts
         }
         for text in ["bad.example\nworse.example\n", "#domain,#severity\nbad.example,suspend\nworse.example,suspend\n"]
         {
             #expect(try read(text) == ["bad.example", "worse.example"], "\(text)")
+        }
+        let rules = "#domain,#severity\nbad.example,suspend\nloud.example,silence\nfine.example,noop\n"
+        #expect(try read(rules, name: "domain_blocks.csv") == ["bad.example"])
+        for name in ["domain_allows.csv", "domains.csv", "do not block.csv"] {
+            #expect(throws: BlogError.self, "\(name)") { try read("#domain\ngood.example\n", name: name) }
         }
         for text in ["eve@b.example\n", "Account address,Domain\neve,b.example\n"] {
             #expect(throws: BlogError.self, "\(text)") { try read(text) }
