@@ -156,7 +156,7 @@ extension Courier {
         var writing = Writing(deletions: Array(due))
         for act in due.compactMap({ acts[$0] }) {
             var deletion = OutgoingAct(.delete, by: act.person, isByServer: true, object: act.object)
-            deletion.to = act.to
+            (deletion.to, deletion.isForFollowers) = (act.to, act.isForFollowers)
             let template = act.fields.prefix(3).map { TemplateField.literal($0) } + [.any, .any]
             writing.steps += [
                 .take(space: FederationSpaces.out, .init(Template(template))), deletion.step(),

@@ -51,6 +51,8 @@ package struct OutgoingAct: Hashable, Sendable, Identifiable {
     package var post: UInt64 = 0
     /// The people elsewhere to whom alone the activity goes, by their full names. If it is empty, `Recipients` decides.
     package var to: [String] = []
+    /// Whether a deletion goes to the person's followers, in addition to the people in `to`.
+    package var isForFollowers = false
     /// The id of the activity that is accepted or rejected; nil if unknown.
     package var uri: String?
 
@@ -78,6 +80,7 @@ package struct OutgoingAct: Hashable, Sendable, Identifiable {
         self.init(action, by: person, isByServer: isByServer, id: stored.id.rawValue, object: object)
         self.post = post
         to = entries["to"]?.elements.compactMap(\.text) ?? []
+        isForFollowers = entries["followers"] == .bool(true)
         uri = entries["uri"]?.text
     }
 
@@ -89,7 +92,7 @@ package struct OutgoingAct: Hashable, Sendable, Identifiable {
             .string(isByServer ? Credential.serverName : person), .string(action.rawValue), .id(object), .id(post),
             .map([
                 "by": isByServer ? .string(person) : nil, "to": to.isEmpty ? nil : .list(to.map { .string($0) }),
-                "uri": uri.map { .string($0) },
+                "followers": isForFollowers ? .bool(true) : nil, "uri": uri.map { .string($0) },
             ]),
         ]
     }

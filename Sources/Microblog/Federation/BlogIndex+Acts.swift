@@ -78,9 +78,10 @@ extension BlogIndex.State {
             guard mayBeElsewhere(id.rawValue) else { return [] }
             var act = act(.deleting, by: author, on: id)
             // Nobody else may learn that there was such a post. Its id tells when it was written.
-            if limited.visibility(of: id.rawValue) == .direct {
+            if let visibility = limited.visibility(of: id.rawValue), visibility.isClosed {
                 act.to = peopleElsewhere(whoHave: id.rawValue).map(\.text)
-                if act.to.isEmpty { return [] }
+                act.isForFollowers = visibility == .private
+                if act.to.isEmpty, !act.isForFollowers { return [] }
             }
             return [act.step()]
         case .undo(.delete(let id, let author)): return [Self.endOfDeletion(of: id, by: author)]

@@ -45,6 +45,8 @@ extension BlogIndex.State {
             return Audience(hasFollowers: true, names: [author(ofPost: act.post)].compactMap { $0 })
         case .like, .undoLike: return Audience(names: [author(ofPost: act.post)].compactMap { $0 })
         case .profile, .move: return Audience(hasFollowers: true)
+        case .delete where act.isForFollowers:
+            return Audience(hasFollowers: true, names: act.to.map { AccountName($0) })
         case .delete, .deleteAccount: return Audience(isEverybody: true)
         case .deleting, .follow, .undoFollow, .block, .undoBlock, .accept, .reject, .report: return Audience()
         }
@@ -53,7 +55,9 @@ extension BlogIndex.State {
     /// The people to whom alone an act goes; nil if its audience decides. Users can write any names into their acts, so these count only where they
     /// must: for the person who is blocked.
     private func named(by act: OutgoingAct) -> [AccountName]? {
-        guard !act.to.isEmpty, act.isByServer || [.block, .undoBlock].contains(act.action) else { return nil }
+        guard !act.to.isEmpty, !act.isForFollowers, act.isByServer || [.block, .undoBlock].contains(act.action) else {
+            return nil
+        }
         let names = act.to.map { AccountName($0) }
         guard [.post, .edit].contains(act.action), limited.visibility(of: act.object)?.isClosed ?? false else {
             return names
@@ -73,7 +77,7 @@ extension BlogIndex.State {
             }
     }
 
-    /// The people elsewhere to whom a direct post was sent, in alphabetical order.
+    /// The people elsewhere whom a post that is not for everybody names, in alphabetical order.
     func peopleElsewhere(whoHave post: UInt64) -> [AccountName] {
         let audience = (limited[post]?.audience ?? []).filter(\.isRemote)
         var people = Set(audience.compactMap { federation.account(named: $0)?.name })
@@ -152,7 +156,9 @@ extension BlogIndex.State {
     private func isReached(by act: OutgoingAct) -> (RemotePerson) -> Bool {
         let person = AccountName(act.person)
         // The other server must learn of the block itself.
-        let isDespiteBlock = [.block, .undoBlock, .undoFollow, .reject, .deleteAccount, .delete].contains(act.action)
+        let isDespiteBlock =
+            [.block, .undoBlock, .undoFollow, .reject, .deleteAccount].contains(act.action)
+            || act.action == .delete && !act.isForFollowers
         return { other in
             !federation.isBlocked(other) && (isDespiteBlock || !blocks(person, AccountName(other.name)))
         }
@@ -170,7 +176,7 @@ extension BlogIndex.State {
 
 extension AccountName {
     /// Whether two full names differ only in capitals, or one host is a subdomain of the other.
-    fileprivate func isVariant(of other: AccountName) -> Bool {
+    func isVariant(of other: AccountName) -> Bool {
         guard let host = host?.lowercased(), let otherHost = other.host?.lowercased() else { return false }
         let (user, otherUser) = (text.dropLast(host.count), other.text.dropLast(otherHost.count))
         return user.lowercased() == otherUser.lowercased()

@@ -88,6 +88,30 @@ struct FederationAudienceTests {
         }
     }
 
+    @Test("only its readers' servers learn that a post for followers is deleted")
+    func deletionForFollowers() async throws {
+        try await Site.use { site in
+            try await approve(true, site, as: site.bob)
+            for name in ["bea", "blocked"] { try await follow(site, name) }
+            try await follow(site, "waiting", false)
+            try await site.blog.relationships.relate("blocked@blocked.example", .block, true, as: site.bob)
+            for name in ["named", "other"] {
+                try await site.federation.remember(Site.person(name, at: "\(name).example"))
+            }
+            let secret = try await site.post("for you, @named@named.example and @blocked@blocked.example", .private)
+            _ = try await site.takeActs()
+            try await site.blog.posts.delete(secret, as: site.bob)
+            var deletion = try #require(try await site.takeActs().first { $0.action == .deleting })
+            // The courier does this a minute later.
+            deletion.action = .delete
+            #expect(site.federation.hosts(for: deletion) == ["bea.example", "named.example"])
+            for name in ["bea", "named", "blocked", "waiting", "other"] {
+                let isRecipient = site.federation.isRecipient("\(name).example", of: deletion)
+                #expect(isRecipient == ["bea", "named"].contains(name), "\(name)")
+            }
+        }
+    }
+
     @Test("direct posts go to the people whom they mention, also to those whom nobody here knows yet")
     func direct() async throws {
         try await Site.use { site in
