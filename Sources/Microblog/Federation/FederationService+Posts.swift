@@ -23,9 +23,9 @@ extension FederationService {
         guard let quote else { return nil }
         let tuple = index.read { state -> UInt64? in
             let id = quote.post.rawValue
-            guard quote.state == .unauthorized, state.federation.posts[id] != nil, state.isForAll(id) else {
-                return nil
-            }
+            // The author of a post that is not for everybody reads it in place of a visitor.
+            let isShown = quote.state == .unauthorized || quote.isReadable
+            guard isShown, state.federation.posts[id] != nil, state.isForAll(id) else { return nil }
             return state.limited[id]?.tuple
         }
         guard let tuple else { return nil }

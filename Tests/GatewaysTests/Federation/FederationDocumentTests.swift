@@ -174,6 +174,14 @@ struct FederationDocumentTests {
                 content.contains(#"href="https://b.example/@bea/1""#) && content.contains("umbrellas"), "\(content)")
             #expect(document["tag"]?.elements.first?["name"]?.string == "@bea@b.example", "\(document)")
             try await eventually("Bea's server gets it") { peer.types().contains("Create") }
+
+            _ = try await site.post(
+                "@bea@b.example Only for you", #","visibility":"direct","quoted_status_id":"\#(id)""#)
+            func direct() -> String? {
+                peer.arrivals.compactMap { $0.activity["object"]?["content"]?.string }.first { $0.contains("Only for") }
+            }
+            try await eventually("Bea's server gets the direct post") { direct() != nil }
+            #expect(direct()?.contains(#"href="https://b.example/@bea/1""#) == true, "\(direct() ?? "")")
         }
     }
 
