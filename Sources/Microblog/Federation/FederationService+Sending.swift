@@ -244,6 +244,13 @@ extension FederationService {
             }
         }
     }
+
+    /// The unknown names in a post, without those that are other names of known people, such as `bea@www.b.example`.
+    package func unreachedPeople(in post: TupleID) -> [AccountName] {
+        unknownPeople(in: post).filter { name in
+            !index.read { $0.federation.people.keys.contains { name.isVariant(of: $0) } }
+        }
+    }
 }
 
 extension BlogIndex.State {

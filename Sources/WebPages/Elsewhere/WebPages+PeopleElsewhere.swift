@@ -93,14 +93,16 @@ extension WebPages {
 
     /// The time within which other servers usually say whether they know a person.
     private static let searchMilliseconds: UInt64 = 3_000
+    /// The age up to which a post has the notice. Later, this site may have forgotten people who did get the post.
+    private static let noticeMilliseconds: UInt64 = 86_400_000
 
     /// Tells the author of a post which people on other servers do not get it because nobody has found them; nil for all others.
     func noticeOfUnknownPeople(in status: Status, _ viewer: Viewer) -> String? {
         let (id, author, _) = status.original
-        guard viewer.isFederated, viewer.user?.name == author.name,
-            microblog.clock.time(of: id) + Self.searchMilliseconds < microblog.clock.now
-        else { return nil }
-        let names = microblog.federation.unknownPeople(in: id).map { "@\($0)" }
+        guard viewer.isFederated, viewer.user?.name == author.name else { return nil }
+        let (written, now) = (microblog.clock.time(of: id), microblog.clock.now)
+        guard written + Self.searchMilliseconds < now, now < written + Self.noticeMilliseconds else { return nil }
+        let names = microblog.federation.unreachedPeople(in: id).map { "@\($0)" }
         return names.isEmpty ? nil : viewer.say("Not sent to \(names.joined(separator: ", ")): nobody was found there.")
     }
 
