@@ -75,6 +75,11 @@ struct FederationTests {
             }
             let code = try await village.end(within: 700)
             #expect(code == 0 && village.said.contains("all is well"), "\(village.said)")
+            let ada = try await AppUser.signIn("ada", cluster)
+            for name in cluster.names {
+                let account = try await ada.ask("/api/v1/accounts/verify_credentials", at: name, [])
+                #expect(account.contains(#""followers_count":1000,"#), "\(name): \(account)")
+            }
             print("a thousand followers: \(village.said.split(separator: "\n").suffix(2).joined(separator: "; "))")
         }
     }

@@ -191,7 +191,7 @@ struct PeopleElsewhereTests {
     }
 
     @Test(
-        "no name breaks a page",
+        "no name breaks a page or an app",
         arguments: [
             String(repeating: "W", count: 5_000), "\u{202E}evil\u{202D}", "<button>Follow</button>", "\"' onclick='x",
             "Z" + String(repeating: "\u{0301}\u{200D}\u{0489}", count: 500), ":cat: :dog:", "\u{0}\u{7}\r\n", "]]>",
@@ -218,6 +218,11 @@ struct PeopleElsewhereTests {
             // Signs on a letter must not cover the lines above it.
             #expect(title.allSatisfy { $0.unicodeScalars.count <= 20 }, "\(title)")
             #expect(!title.unicodeScalars.contains("\u{202E}"), "it would turn what follows")
+            // Apps show the name as text, and the summary as HTML.
+            let account = try await site.ask("GET", "/api/v1/accounts/lookup?acct=bea@b.example")
+            let (shown, summary) = (try #require(account["display_name"]?.string), account["note"]?.string ?? "")
+            #expect(shown.count <= 100 && !shown.unicodeScalars.contains { $0.value < 0x20 || $0 == "\u{202E}" })
+            #expect(!summary.contains("<button") && summary.utf8.count < 12_000, "\(summary)")
         }
     }
 }

@@ -173,7 +173,8 @@ struct FederationReceivingTests {
             #expect(acts.map(\.action) == [.block, .reject] && acts.allSatisfy { $0.to == ["bea@b.example"] })
             #expect(acts.last?.uri == "https://b.example/f/1")
             #expect(acts.allSatisfy { site.federation.hosts(for: $0) == ["b.example"] })
-            #expect(site.federation.isBlocked("bob", "bea@b.example") && !site.federation.isLinked("bea@b.example"))
+            #expect(site.federation.isBlocked("bob", "bea@b.example"))
+            try await eventually("no follow links them") { !site.federation.isLinked("bea@b.example") }
             _ = try await site.post("hello @bea@b.example")
             let post = try #require(try await site.takeActs().first)
             #expect(site.federation.hosts(for: post).isEmpty)
