@@ -73,6 +73,8 @@ package enum FederationLimits {
     package static let markedPostMilliseconds = 366 * day
     package static let posts = 200_000
     package static let postBytes = 4 << 10
+    /// The memory of all posts from elsewhere, unless a small server allows less.
+    package static let postMemory = 250_000_000
     package static let markMilliseconds = 7 * day
     package static let marks = 200_000
     package static let rules = 50_000

@@ -1,7 +1,7 @@
 import InputFiles
 @testable import Microblog
 import Testing
-import TupleSpace
+@testable import TupleSpace
 
 /// A microblog in this process's memory, with the policies and the state machine of the real one.
 struct TestMicroblog {
@@ -11,9 +11,15 @@ struct TestMicroblog {
 
     static let password = "a horse on the battery"
 
-    /// - clock: nil: this machine's.
-    init(clock: ClusterClock? = nil, _ configure: (inout Microblog.Settings) -> Void = { _ in }) {
-        store = clock.map { InMemoryTupleStore(clock: $0) } ?? InMemoryTupleStore()
+    /// - Parameters:
+    ///   - clock: nil: this machine's.
+    ///   - memoryLimit: bytes, for a store with this machine's clock; 0 for no limit.
+    init(
+        clock: ClusterClock? = nil, memoryLimit: UInt64 = 0, _ configure: (inout Microblog.Settings) -> Void = { _ in }
+    ) {
+        var machine = StateMachine()
+        machine.memoryLimit = memoryLimit
+        store = clock.map { InMemoryTupleStore(clock: $0) } ?? InMemoryTupleStore(holding: machine)
         var settings = Microblog.Settings()
         settings.passwordRounds = 4
         configure(&settings)
@@ -22,10 +28,10 @@ struct TestMicroblog {
 
     /// Gives the body the microblog with alice, an admin, and bob, carol and mallory, who are users.
     static func use(
-        clock: ClusterClock? = nil, _ configure: (inout Microblog.Settings) -> Void = { _ in },
+        clock: ClusterClock? = nil, memoryLimit: UInt64 = 0, _ configure: (inout Microblog.Settings) -> Void = { _ in },
         _ body: (TestMicroblog) async throws -> Void
     ) async throws {
-        let test = TestMicroblog(clock: clock, configure)
+        let test = TestMicroblog(clock: clock, memoryLimit: memoryLimit, configure)
         let following = Task { await test.microblog.run() }
         defer { following.cancel() }
         try await eventually("the index is there") { test.microblog.index.isReady }

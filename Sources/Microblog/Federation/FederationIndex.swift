@@ -237,7 +237,7 @@ struct FederationIndex: Sendable {
 
     // MARK: - Posts
 
-    mutating func add(_ post: UInt64, _ origin: RemoteOrigin) { posts.add(post, origin) }
+    mutating func add(_ post: UInt64, _ origin: RemoteOrigin, bytes: Int) { posts.add(post, origin, bytes: bytes) }
 
     /// Notes a full name such as `@bea@b.example` in a post by somebody here.
     mutating func note(_ name: AccountName, in post: UInt64) {

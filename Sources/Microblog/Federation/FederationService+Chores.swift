@@ -17,7 +17,7 @@ extension FederationService {
             if ContinuousClock.now >= nextTidying, (try? await tidy(at: clock.now)) != nil {
                 nextTidying = .now + .seconds(600)
             }
-            // Nothing announces these chores. To look for them costs no request.
+            // Nothing announces these chores. To look for them costs no message to another server.
             let isBusy = setting.state == .on || index.read { !$0.federation.followers.isEmpty }
             try? await Task.sleep(for: .seconds(isBusy ? 1 : 10))
         }
@@ -46,6 +46,7 @@ extension FederationService {
         try await acceptWaitingFollowers()
         try await moveFollows()
         try await renewPeople()
+        try await limitPosts()
     }
 
     // MARK: - After turning on
@@ -164,7 +165,6 @@ extension FederationService {
     /// - now: milliseconds since 1970.
     func tidy(at now: UInt64) async throws {
         for id in index.read(\.peopleToForget) { _ = try await server.take(TupleID(id), from: FederationSpaces.people) }
-        try await forgetPosts(beyond: FederationLimits.posts)
         let marks = Template([.type(.bytes)])
         let count = Int(clamping: try await server.count(marks, in: FederationSpaces.marks, consistency: .local).count)
         var excess = count - FederationLimits.marks
@@ -186,37 +186,6 @@ extension FederationService {
     }
 }
 
-extension FederationService {
-    /// The posts that are looked at in one go. Other requests get their turn in between.
-    private static let lookedAt = 2_000
-
-    /// Deletes the oldest posts from elsewhere, with what was said about them, until there are no more than this. Posts that somebody answered or
-    /// marked come last.
-    func forgetPosts(beyond limit: Int) async throws {
-        let excess = index.read(\.federation.posts.count) - limit
-        guard excess > 0 else { return }
-        let bookmarked = index.read { state in
-            state.people.indices.reduce(into: Set<UInt64>()) { $0.formUnion(state.people[$1].bookmarked) }
-        }
-        var (loose, kept, last) = ([UInt64](), [UInt64](), UInt64(0))
-        while loose.count < excess {
-            let page = index.read { state in
-                state.federation.posts.oldest(Self.lookedAt, above: last).map { ($0, state.isDiscussed($0)) }
-            }
-            guard let end = page.last?.0 else { break }
-            last = end
-            for (id, isDiscussed) in page {
-                if isDiscussed || bookmarked.contains(id) { kept.append(id) } else { loose.append(id) }
-            }
-        }
-        for id in (loose + kept).prefix(excess) {
-            guard let tuple = index.read({ $0.limited[id]?.tuple }) else { continue }
-            _ = try await server.take(TupleID(tuple), from: BlogSpaces.limited)
-            for (space, fact) in try await database.facts(about: id) { _ = try await server.take(fact.id, from: space) }
-        }
-    }
-}
-
 extension BlogIndex.State {
     /// The tuples of people beyond the limit. Those who are linked to people here stay, and authors of posts that are here come last.
     fileprivate var peopleToForget: [UInt64] {
@@ -226,9 +195,5 @@ extension BlogIndex.State {
             (tuple: known.tuple, isAuthor: hasPosts(by: name) ? 1 : 0, fetched: known.account.remote?.fetched ?? 0)
         }
         return strangers.sorted { ($0.isAuthor, $0.fetched) < ($1.isAuthor, $1.fetched) }.prefix(excess).map(\.tuple)
-    }
-
-    fileprivate func isDiscussed(_ post: UInt64) -> Bool {
-        [MarkTable.Kind.answer, .favourite, .boost].contains { marks.count($0, on: post) > 0 }
     }
 }

@@ -7,7 +7,7 @@ extension FederationService {
     package enum Outcome: Sendable {
         /// Answer 202, also if the act was applied before or has no effect.
         case done
-        /// Answer 503. For example, the cluster has no leader.
+        /// Answer 503. For example, the cluster has no leader, or no memory is left.
         case later
     }
 
@@ -33,6 +33,7 @@ extension FederationService {
     package func apply(_ act: RemoteAct) async -> Outcome {
         // An index that is being built may lack the post that is answered, edited or deleted.
         guard index.isCurrent else { return .later }
+        if !act.deed.needsNoRoom, (try? await hasRoom()) != true { return .later }
         for _ in 0..<Self.tries {
             do {
                 if case .deleteAccount = act.deed {

@@ -36,6 +36,7 @@ extension FederationService {
             guard [.public, .unlisted].contains(note.audience), !isBlocked(author), setting?.state == .on else {
                 return nil
             }
+            guard try await hasRoom() else { return nil }
             var steps = NumberedSteps()
             guard try await self.steps(toStore: note, answering: nil, by: author, isFetched: true, &steps) else {
                 return nil

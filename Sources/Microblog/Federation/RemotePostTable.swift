@@ -12,6 +12,8 @@ struct RemotePostTable: Sendable {
         fileprivate var page: UInt64
         /// The answered post; 0 unless that is elsewhere, too.
         fileprivate var answered: UInt64
+        /// The estimated memory of the post, in bytes.
+        var memory: UInt32
     }
 
     private struct Answer: FlatRow {
@@ -33,6 +35,12 @@ struct RemotePostTable: Sendable {
     /// The same by the addresses of pages. These prove nothing, so a page never hides the post with the same address.
     private var pages = IDTable<UInt64>()
     private var answers = FlatTable<Answer>()
+
+    /// The memory that a post takes in addition to its tuple's bytes: its places in all tables and indexes, and its mark (`script/bench mix --elsewhere`).
+    private static let overhead = 830
+
+    /// The estimated memory of all posts, in bytes.
+    private(set) var memory = 0
 
     var isEmpty: Bool { rows.isEmpty }
     var count: Int { rows.count }
@@ -64,13 +72,16 @@ struct RemotePostTable: Sendable {
     /// The ids of the oldest posts above an id.
     func oldest(_ limit: Int, above id: UInt64) -> [UInt64] { rows.oldest(limit, above: id) }
 
-    mutating func add(_ post: UInt64, _ origin: RemoteOrigin) {
+    /// - bytes: the size of the post's encoded tuple.
+    mutating func add(_ post: UInt64, _ origin: RemoteOrigin, bytes: Int) {
         remove(post)
         // A post may name any page, but only its own server is believed.
         let page = origin.url.flatMap { RemotePerson.host(of: $0) == RemotePerson.host(of: origin.uri) ? $0 : nil }
         let row = Row(
-            uri: Self.hash(origin.uri), page: page.map(Self.hash) ?? 0, answered: origin.answers.map(Self.hash) ?? 0)
+            uri: Self.hash(origin.uri), page: page.map(Self.hash) ?? 0, answered: origin.answers.map(Self.hash) ?? 0,
+            memory: UInt32(clamping: bytes + Self.overhead))
         rows[post] = row
+        memory += Int(row.memory)
         posts[row.uri] = post
         if row.page != 0 { pages[row.page] = post }
         if row.answered != 0 { answers.set(Answer(key: .init(id: row.answered, answer: post))) }
@@ -78,6 +89,7 @@ struct RemotePostTable: Sendable {
 
     mutating func remove(_ post: UInt64) {
         guard let row = rows.removeValue(forKey: post) else { return }
+        memory -= Int(row.memory)
         if posts[row.uri] == post { posts[row.uri] = nil }
         if pages[row.page] == post { pages[row.page] = nil }
         answers.remove(.init(id: row.answered, answer: post))

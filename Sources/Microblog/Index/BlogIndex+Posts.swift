@@ -86,7 +86,7 @@ extension BlogIndex.State {
 
     private mutating func add(_ new: LimitedPost, _ post: Post) {
         let id = post.id.rawValue
-        if let remote = new.remote { federation.add(id, remote) }
+        if let remote = new.remote { federation.add(id, remote, bytes: Value.list(post.fields).encodedByteCount) }
         if new.isShared { sharedPosts.insert(id) }
         let details = new.remote == nil ? new.details : new.details.outline
         limited[id] = .init(

@@ -16,8 +16,8 @@ struct FederatedMicroblog {
     var federation: FederationService { blog.federation }
 
     /// Gives the body the people of `TestMicroblog`, with federation turned on.
-    static func use(_ body: (FederatedMicroblog) async throws -> Void) async throws {
-        try await TestMicroblog.use { test in
+    static func use(memoryLimit: UInt64 = 0, _ body: (FederatedMicroblog) async throws -> Void) async throws {
+        try await TestMicroblog.use(memoryLimit: memoryLimit) { test in
             let site = FederatedMicroblog(
                 test: test, alice: try await test.signIn("alice"), bob: try await test.signIn("bob"))
             try await site.prepare()

@@ -112,13 +112,16 @@ struct RemotePostTableTests {
             if Bool.random(using: &random) {
                 var origin = RemoteOrigin(uri: uri(post), url: "https://b.example/@bea/\(post)")
                 if post.isMultiple(of: 3) { origin.answers = uri(post % 10) }
-                table.add(post, origin)
+                table.add(post, origin, bytes: 100)
                 model[post] = origin
             } else {
                 table.remove(post)
                 model[post] = nil
             }
         }
+        var one = RemotePostTable()
+        one.add(1, RemoteOrigin(uri: uri(1)), bytes: 100)
+        #expect(one.memory > 100 && table.memory == one.memory * model.count)
         #expect(table.count == model.count && table.oldest(1_000, above: 0) == model.keys.sorted())
         for post in UInt64(1)...800 {
             let isThere = model[post] != nil
@@ -133,9 +136,9 @@ struct RemotePostTableTests {
     @Test("a post cannot claim the page of another server, nor hide a post by its page")
     func pages() {
         var table = RemotePostTable()
-        table.add(1, RemoteOrigin(uri: "https://b.example/p/1"))
-        table.add(2, RemoteOrigin(uri: "https://b.example/p/2", url: "https://b.example/p/1"))
-        table.add(3, RemoteOrigin(uri: "https://c.example/p/3", url: "https://b.example/p/4"))
+        table.add(1, RemoteOrigin(uri: "https://b.example/p/1"), bytes: 100)
+        table.add(2, RemoteOrigin(uri: "https://b.example/p/2", url: "https://b.example/p/1"), bytes: 100)
+        table.add(3, RemoteOrigin(uri: "https://c.example/p/3", url: "https://b.example/p/4"), bytes: 100)
         #expect(table.post(at: "https://b.example/p/1") == 1 && table.post(at: "https://b.example/p/4") == nil)
     }
 }

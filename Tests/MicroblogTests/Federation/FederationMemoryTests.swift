@@ -1,0 +1,52 @@
+import Federation
+@testable import Microblog
+import Testing
+import TupleSpace
+
+@Suite("The memory that other servers may use")
+struct FederationMemoryTests {
+    private typealias Site = FederatedMicroblog
+    private static let limit: UInt64 = 1 << 20
+
+    /// An answer of 3,000 bytes to a post here.
+    private func answer(_ number: Int, to post: KnownPost) throws -> RemoteAct.Deed {
+        .post(try Site.note(String(repeating: "x", count: 3_000), id: "https://b.example/p/\(number)"), answers: post)
+    }
+
+    @Test("long posts take a quarter at most, and the newest ones stay")
+    func posts() async throws {
+        try await Site.use(memoryLimit: Self.limit) { site in
+            let post = try site.known(try await site.post("hello"))
+            for number in 1...100 { #expect(await site.receive(try answer(number, to: post)) == .done) }
+            let quarter = Int(try await site.blog.database.server.memory().shared / 4)
+            #expect(site.blog.index.read(\.federation.posts.memory) > quarter)
+            try await site.federation.doChores()
+            try await eventually("old posts are gone") { site.blog.index.read(\.federation.posts.memory) <= quarter }
+            #expect(site.blog.index.read(\.federation.posts.memory) > quarter * 9 / 10)
+            #expect(site.federation.post(uri: "https://b.example/p/1") == nil)
+            #expect(site.federation.post(uri: "https://b.example/p/100") != nil)
+        }
+    }
+
+    @Test("the last room is for people here, and deletions still arrive")
+    func lastRoom() async throws {
+        try await Site.use(memoryLimit: Self.limit) { site in
+            let (server, post) = (site.blog.database.server, try site.known(try await site.post("hello")))
+            #expect(await site.receive(try answer(1, to: post)) == .done)
+            let ballast = Tuple([.string(String(repeating: "x", count: Int(Self.limit) * 85 / 100))])
+            let written = try await server.write(ballast, to: "ballast", key: nil)
+
+            for deed in [try answer(2, to: post), .like(post), .follow("bob")] {
+                #expect(await site.receive(deed) == .later)
+            }
+            let fetched = FetchedNote(try Site.note("x", id: "https://b.example/p/3"), by: Site.person("bea"))
+            #expect(try await site.federation.store([fetched]) == [nil])
+            _ = try await site.post("people here go on")
+            #expect(await site.receive(.delete(uri: "https://b.example/p/1")) == .done)
+            #expect(site.federation.post(uri: "https://b.example/p/1") == nil)
+
+            _ = try await server.take(written.id, from: "ballast")
+            #expect(await site.receive(try answer(2, to: post)) == .done)
+        }
+    }
+}
