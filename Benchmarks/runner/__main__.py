@@ -25,6 +25,7 @@ import pictures
 import readers
 import report
 import requirements
+import search
 import storage
 import storage_options
 import timelines
@@ -122,6 +123,7 @@ MODES: dict[str, tuple[Parse, Run]] = {
     "pages": (pages.parse, pages.run),
     "readers": (readers.parse, readers.run),
     "timelines": (timelines.parse, timelines.run),
+    "search": (search.parse, search.run),
     "idle": (idle.parse, idle.run),
     "pictures": (pictures.parse, pictures.run),
     "waiting": (waiting.parse, waiting.run),

@@ -62,7 +62,7 @@ def parse_transports(arguments: Sequence[str]) -> argparse.Namespace:
 
 def add_common(parser: argparse.ArgumentParser, what: str) -> None:
     add = parser.add_argument
-    add("--operations", type=names(OPERATIONS), default=OPERATIONS, metavar="OPS", help="some of write,read (both)")
+    add("--operations", type=names((*OPERATIONS, "queue")), default=OPERATIONS, metavar="OPS", help="some of write,read,queue (write,read)")
     add(
         "--windows",
         type=windows,
