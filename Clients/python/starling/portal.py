@@ -51,6 +51,8 @@ class Call(Generic[Result]):
         self.task.add_done_callback(self.end)
 
     def end(self, _: object) -> None:
+        # The task must be freed in this thread. That runs a callback of asyncio, in which Python would ignore the exception of a signal.
+        self.task = None
         self.answer.cancel()
         self.is_over.set()
 

@@ -1,7 +1,9 @@
 import asyncio
 import sys
+import threading
 import time
 import unittest
+import weakref
 from concurrent.futures import Future
 
 from starling import plain
@@ -107,6 +109,23 @@ class AsyncInterruptionTests(unittest.IsolatedAsyncioTestCase):
 
 class SignalTests(unittest.TestCase):
     """The exception of a signal, such as Ctrl-C, may come at any moment of a plain program."""
+
+    def test_no_task_is_freed_in_the_program_s_thread(self):
+        """Python ignores an exception in the callback of a weak reference, and asyncio has one for each task."""
+        portal, freed = Portal(), Future()
+        self.addCleanup(portal.close)
+
+        async def work():
+            weakref.finalize(asyncio.current_task(), lambda: freed.set_result(threading.current_thread()))
+
+        def stay_busy(answer):
+            answer.result()
+            # The loop has ended the task once it has done two further calls.
+            for _ in range(2):
+                asyncio.run_coroutine_threadsafe(asyncio.sleep(0), portal.loop).result()
+
+        portal.run(work, meanwhile=stay_busy)
+        self.assertIs(freed.result(10), portal.thread)
 
     def raise_everywhere(self, action, is_clean):
         """Raises at each line of the package, and just when a result has come."""
