@@ -20,8 +20,8 @@ from microblog import DOOR, REST, ask
 from options import add_usual, positive
 from processes import Processes, Say, pin
 
-DESCRIPTION = """Fills three servers with 100,000 posts of `script/bench mix`. Then 16 clients search the leader, which has a core of its own,
-for one or two words. In turn, one thread asks SQLite for the ids of the same posts, in the leader's own file. Takes two minutes."""
+DESCRIPTION = """Fills three servers with 100,000 posts of `script/bench mix`. Then 16 clients search the leader, which has a core of its
+own, for one or two words. In turn, one thread asks SQLite for the ids of the same posts, in the leader's own file. Takes a minute."""
 SCRIPT = "Benchmarks/pages/search.lua"
 CONNECTIONS, PAGE = 16, 20
 STATEMENT = "SELECT rowid FROM posts WHERE posts MATCH ? ORDER BY rowid DESC LIMIT ?"
