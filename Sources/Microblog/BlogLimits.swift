@@ -9,6 +9,9 @@ package enum BlogLimits {
     package static let warningLength = PostRules.messageLength.upperBound
     package static let pictureDescriptionLength = 1_500
     package static let pins = 5
+    package static let notifications = 1_000
+    /// Thousands follow at once when somebody moves here. They must not push out the mentions that the person has not read yet.
+    package static let followNotifications = 500
     package static let scheduledPosts = 300
     /// The maximum for one day, UTC.
     package static let scheduledPostsPerDay = 25

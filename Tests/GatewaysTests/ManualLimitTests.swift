@@ -34,6 +34,8 @@ struct ManualLimitTests {
         "words and phrases of all filters": BlogLimits.filterWords,
         "words and phrases of one filter": PostFilter.wordLimit,
         "posts of one filter": PostFilter.postLimit,
+        "notifications": BlogLimits.notifications,
+        "notifications of new followers": BlogLimits.followNotifications,
         "pinned posts": BlogLimits.pins,
         "featured hashtags": BlogLimits.featuredTopics,
         "people whom they recommend": BlogLimits.endorsements,

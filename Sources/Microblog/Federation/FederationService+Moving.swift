@@ -135,8 +135,6 @@ extension FederationService {
 
     // MARK: - People elsewhere who move
 
-    private static let marksOfMover = 100
-
     /// Stores where somebody has moved. The servers then move the follows, some hundred at a time: see `moveFollows`.
     /// - Returns: false if the new account is gone.
     func move(to successor: Successor, _ act: RemoteAct, _ steps: inout NumberedSteps) async throws -> Bool {
@@ -154,33 +152,28 @@ extension FederationService {
         try await self.steps(toRemember: old, in: &steps, isLinked: isLinked(old.name))
         // Whoever mutes or blocks the old account does not want to see the new one, either.
         for kind in ["mute", "block"] {
-            let template = Template.strings(kind, nil, old.name)
-            let found = try await server.readAll(
-                template, from: BlogSpaces.own, page: Page(limit: Self.marksOfMover), consistency: .local)
-            for name in Set(found.tuples.compactMap(\.tuple.fields[1].name)).sorted() where name != new {
-                let isKnown = index.read { state in
-                    let person = state.person(name)
-                    let isShort =
-                        state.personal[name]?.followOptions[AccountName(old.name)]?.followOptions.mutedUntil != nil
-                    return !state.isFromHere(name) || isShort
-                        || (kind == "mute" ? person?.muted : person?.blocked)?[new] != nil
+            for name in try await people(who: kind, old.name) where name != new {
+                // Hundreds may have blocked somebody. If the server dies midway, the `Move` comes again, and the rest is done then.
+                if steps.all.count >= Self.stepsAtOnce {
+                    try await run(Transaction([.init(.always, steps.all)]))
+                    steps = NumberedSteps()
                 }
-                guard !isKnown else { continue }
-                let fact = kind == "mute" ? Fact.mute(by: name, new) : .block(by: name, new)
-                let written = steps.add(.write(fact.fields, to: fact.space))
-                guard kind == "block" else { continue }
-                for (follower, followed) in [(name, new), (new, name)] {
-                    let follow = Fact.follow(by: follower, followed)
-                    steps.add(.takeIfAny(space: follow.space, .init(follow.template)))
-                    steps.add(Self.endOfFollow(of: followed, by: follower))
-                }
-                guard new.isRemote else { continue }
-                var block = OutgoingAct(.block, by: name.text, isByServer: true)
-                block.to = [new.text]
-                steps.add(block.step(object: .id(ofStep: written)))
+                index.read { $0.addSteps(toRepeat: kind, by: name, of: AccountName(old.name), for: new, &steps) }
             }
         }
         return true
+    }
+
+    /// - kind: `mute` or `block`.
+    private func people(who kind: String, _ other: String) async throws(Failure) -> [AccountName] {
+        var (people, page) = (Set<AccountName>(), Page(limit: Limits.pageTuples))
+        while true {
+            let found = try await server.readAll(
+                Template.strings(kind, nil, other), from: BlogSpaces.own, page: page, consistency: .local)
+            people.formUnion(found.tuples.compactMap(\.tuple.fields[1].name))
+            guard let next = found.next else { return people.sorted() }
+            page = page.behind(next)
+        }
     }
 
     /// The steps that one transaction may have. Each follow takes some of them.
@@ -234,6 +227,29 @@ extension BlogDatabase {
 extension BlogIndex.State {
     fileprivate func successorRecord(of name: AccountName) -> PersonalRecord? {
         numbers[name].flatMap { people[Int($0)].records[.successor] }?.max { $0.key < $1.key }?.value
+    }
+
+    /// Adds the steps by which somebody here mutes or blocks a new account, too. A mute for a limited time is not repeated.
+    fileprivate func addSteps(
+        toRepeat kind: String, by name: AccountName, of old: AccountName, for new: AccountName,
+        _ steps: inout NumberedSteps
+    ) {
+        let isShort = personal[name]?.followOptions[old]?.followOptions.mutedUntil != nil
+        let isKnown = (kind == "mute" ? person(name)?.muted : person(name)?.blocked)?[new] != nil
+        guard isFromHere(name), !isKnown, !(isShort && kind == "mute") else { return }
+        let fact = kind == "mute" ? Fact.mute(by: name, new) : .block(by: name, new)
+        steps.add(.takeIfAny(space: fact.space, .init(fact.template)))
+        let written = steps.add(.write(fact.fields, to: fact.space))
+        guard kind == "block" else { return }
+        for (follower, followed) in [(name, new), (new, name)] {
+            let follow = Fact.follow(by: follower, followed)
+            steps.add(.takeIfAny(space: follow.space, .init(follow.template)))
+            steps.add(FederationService.endOfFollow(of: followed, by: follower))
+        }
+        guard new.isRemote else { return }
+        var block = OutgoingAct(.block, by: name.text, isByServer: true)
+        block.to = [new.text]
+        steps.add(block.step(object: .id(ofStep: written)))
     }
 
     /// Adds the steps by which somebody here follows a new account instead of the old one.

@@ -45,7 +45,7 @@ extension BlogIndex.State {
             var news: [UInt64] = []
             posts.forEach(above: since, newestFirst: true) { post in
                 news.append(post)
-                return news.count < BlogIndex.notificationsPerPerson
+                return news.count < BlogLimits.notifications
             }
             for post in news where !(limited[post]?.isOld ?? false) { tell(record.by, that: other, posted: post) }
             told?.removeAll { $0.notification.id < id }

@@ -17,7 +17,10 @@ extension BlogIndex.State {
     @discardableResult
     mutating func tell(_ person: Int32, _ item: NotificationList.Item) -> Bool {
         guard let isFirst = people[Int(person)].notifications.insert(item) else { return false }
-        people[Int(person)].notifications.shorten(to: BlogIndex.notificationsPerPerson)
+        if item.kind == .follow {
+            people[Int(person)].notifications.shorten(.follow, to: BlogLimits.followNotifications)
+        }
+        people[Int(person)].notifications.shorten(to: BlogLimits.notifications)
         return isFirst
     }
 

@@ -1,8 +1,6 @@
 import TupleSpace
 
 extension BlogIndex {
-    static let notificationsPerPerson = 1_000
-
     package struct Notification: Equatable, Sendable {
         package enum Kind: String, Sendable, CaseIterable {
             /// Somebody named the user in a post, or answered one of the user's posts.

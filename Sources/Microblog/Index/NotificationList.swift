@@ -110,6 +110,17 @@ struct NotificationList: RandomAccessCollection, Sendable {
         for place in indices.reversed() where isUnwanted(self[place]) { remove(at: place) }
     }
 
+    /// Removes the oldest notifications of one kind.
+    mutating func shorten(_ kind: Kind, to limit: Int) {
+        guard count > limit else { return }
+        let code = UInt32(Self.kinds.firstIndex(of: kind) ?? 0)
+        var newer = 0
+        for place in indices.reversed() where rows[removed + place].tag >> Self.personBits == code {
+            newer += 1
+            if newer > limit { remove(at: place) }
+        }
+    }
+
     /// Removes the oldest notifications.
     mutating func shorten(to count: Int) {
         let excess = self.count - count

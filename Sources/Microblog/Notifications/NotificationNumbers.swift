@@ -103,7 +103,7 @@ private struct NumberBatch {
     init?(_ record: PersonalRecord) {
         guard record.values.count == 2, let number = record.values[0].id, case .list(let list) = record.values[1]
         else { return nil }
-        let numbers = list.prefix(2 * BlogIndex.notificationsPerPerson).compactMap(\.id)
+        let numbers = list.prefix(2 * BlogLimits.notifications).compactMap(\.id)
         let entries = stride(from: 1, to: numbers.count, by: 2).map {
             NotificationNumbers.Entry(id: numbers[$0 - 1], number: numbers[$0])
         }
@@ -118,7 +118,7 @@ private struct NumberBatch {
 
 extension BlogIndex.Attention {
     /// Users may write any number of such records in their own name, so those beyond this limit are ignored.
-    private static let numberLimit = 4 * BlogIndex.notificationsPerPerson
+    private static let numberLimit = 4 * BlogLimits.notifications
 
     mutating func number(_ record: PersonalRecord, isThere: Bool) {
         for entry in NumberBatch(record)?.entries ?? [] where !isThere || numbers.count < Self.numberLimit {

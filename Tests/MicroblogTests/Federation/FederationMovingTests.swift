@@ -71,6 +71,37 @@ struct FederationMovingTests {
         }
     }
 
+    @Test("a thousand new followers push no mention out of the notifications")
+    func notifications() async throws {
+        try await Site.use { site in
+            let post = try await site.post("Welcome, @alice")
+            for number in 1...1_001 { await site.receive(.follow("alice"), by: Site.person("fan\(number)")) }
+            let list = try #require(site.blog.index.read { $0.person("alice")?.notifications })
+            #expect(list.contains { $0.isMention(in: post.rawValue) })
+            #expect(list.count { $0.kind == .follow } == BlogLimits.followNotifications)
+            #expect(try await site.notifications(of: site.alice).first?.account.name == "fan1001@b.example")
+        }
+    }
+
+    @Test("nobody escapes a block by moving, however many people block them")
+    func blocks() async throws {
+        try await Site.use { site in
+            let (old, server) = (Site.person("bea"), site.blog.database.server)
+            var new = Site.person("bea", at: "new.example")
+            new.aliases = [old.id]
+            try await site.federation.remember(old)
+            let names = (1...300).map { AccountName("user\($0)") }
+            for name in names {
+                _ = try await site.blog.accounts.create(
+                    name: name, password: TestMicroblog.password, role: .user, by: "a test")
+                let block = Fact.block(by: name, AccountName(old.name))
+                _ = try await server.write(Tuple(block.fields), to: block.space, key: nil)
+            }
+            #expect(await site.receive(.move(to: .elsewhere(new)), by: old) == .done)
+            #expect(names.filter { !site.federation.isBlocked($0.text, new.name) }.isEmpty)
+        }
+    }
+
     @Test("whoever leaves takes the followers along, once the new account names this one")
     func away() async throws {
         try await Site.use { site in
