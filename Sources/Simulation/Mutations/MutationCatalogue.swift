@@ -245,7 +245,7 @@ package struct KnownMutation: Sendable {
         .init("absenceIsNotChecked", .absenceIsNotChecked, .all.from(45)),
         .init("formalsMatchAnything", .formalsMatchAnything, .all.from(45)),
         .init("statementsFindTwice", .statementsFindTwice, .all),
-        .init("statementsShowOne", .statementsShowOne, .all),
+        .init("statementsShowOne", .statementsShowOne, .all.from(45)),
         .init("doneStatementsWait", .doneStatementsWait, .all),
         .init("snapshotsForgetStatements", .snapshotsForgetStatements, .allSnapshots),
     ]
