@@ -24,7 +24,7 @@ struct PostText {
     init(_ status: JSON) {
         post = Post(
             id: TupleID(status.member("id").flatMap(UInt64.init) ?? 0),
-            user: AccountName(status["account"]?.member("username") ?? ""), topic: status.member("topic") ?? "",
+            user: AccountName(status["account"]?.member("acct") ?? ""), topic: status.member("topic") ?? "",
             // Older servers send the text only as HTML, followed by the topic.
             message: status.member("message") ?? Self.plain(status.member("content") ?? ""))
         time = status.member("created_at").flatMap(WrittenTime.milliseconds) ?? post.id.milliseconds

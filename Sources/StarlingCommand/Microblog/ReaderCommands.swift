@@ -63,7 +63,7 @@ struct SearchCommand: AsyncParsableCommand {
     }
 
     private func show(_ accounts: [JSON], _ topics: [JSON], _ posts: [JSON]) {
-        for account in accounts { Terminal.line("user \(account.member("username") ?? "")") }
+        for account in accounts { Terminal.line("user \(account.member("acct") ?? "")") }
         for topic in topics { Terminal.line("topic \(topic.member("name") ?? "")") }
         for post in posts { PostText(post).show(warnings) }
     }
@@ -100,7 +100,7 @@ struct NotificationsCommand: AsyncParsableCommand {
             "quote": "quoted you", "quoted_update": "edited what you quoted", "admin.report": "reported something",
         ]
         for notification in found.elements {
-            let name = notification["account"]?.member("username") ?? ""
+            let name = notification["account"]?.member("acct") ?? ""
             Terminal.line(
                 "\(notification.member("created_at") ?? "")  \(name) \(words[notification.member("type") ?? ""] ?? "")")
             if let post = notification["status"] { PostText(post).show(warnings, indent: "    ") }

@@ -15,7 +15,8 @@ extension PostView {
         html +=
             "<header><div class=\"by\"><h2 id=\"by-\(id)\">" + Self.anchor(author.url, "user", Self.name(author.name))
             + "</h2>"
-        if author.name != user { html += " <bdi class=\"name\">@\(text(user))</bdi>" }
+        let kind = user.contains("@") ? "name elsewhere" : "name"
+        if author.name != user { html += " <bdi class=\"\(kind)\">@\(text(user))</bdi>" }
         if let edited { html += " <span class=\"quiet\" title=\"\(edited)\">\(text(say("(edited)")))</span>" }
         html +=
             " <a class=\"when\" href=\"\(path)\"><time datetime=\"\(iso)\" title=\"\(readable)\">\(relative)</time></a></div>"

@@ -118,6 +118,8 @@ extension WebPages {
             return NotificationsView.Notice(
                 kind: notice.notification.kind.icon,
                 name: isByFormerUser ? say("Somebody whose account is deleted") : name,
+                fullName: notice.account.name.isRemote && name != notice.account.name.text
+                    ? notice.account.name.text : nil,
                 url: hasPage ? PagePath.person(notice.account.name) : nil, face: Avatar.url(of: notice.account),
                 what: isDirect
                     ? say("wrote to you privately:")
@@ -183,6 +185,8 @@ struct NotificationsView: FramedView {
         /// The icon's name.
         var kind: String
         var name: String
+        /// The full name of somebody elsewhere, who may have the same display name as somebody here.
+        var fullName: String?
         var url: String?
         var face: String
         var what: String

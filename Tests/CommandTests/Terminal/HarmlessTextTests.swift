@@ -1,5 +1,7 @@
 import Foundation
+import Microblog
 import Testing
+import TupleJSON
 
 @testable import starling
 
@@ -29,6 +31,12 @@ struct HarmlessTextTests {
         ])
     func harmless(text: String) {
         #expect(text.harmless() == text)
+    }
+
+    @Test("names the server of an author from elsewhere, who may be called like somebody here")
+    func authors() {
+        let status: JSON = ["id": "1", "message": "hello", "account": ["username": "bob", "acct": "bob@b.example"]]
+        #expect(PostText(status).post.user.text == "bob@b.example")
     }
 
     @Test("keeps line ends only where they are ours")

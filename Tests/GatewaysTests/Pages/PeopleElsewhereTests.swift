@@ -64,6 +64,16 @@ struct PeopleElsewhereTests {
         }
     }
 
+    @Test("notifications name the server of somebody elsewhere")
+    func fullNames() async throws {
+        let peer = try await TestPeer.start()
+        try await FederatedSite.use(peer) { site in
+            #expect(try await peer.send("Follow", "https://blog.example/users/ada", to: site.client).status == 202)
+            let page = try await site.ada.wait(for: "followed you", at: "/notifications")
+            #expect(page.contains(">@bea@b.example</bdi> followed you"), "\(page)")
+        }
+    }
+
     @Test("authors read who does not get a message because nobody was found")
     func unknownPeople() async throws {
         let peer = try await TestPeer.start { request, _ in request.target.contains("nobody") ? .init(404) : nil }
