@@ -5,6 +5,15 @@ import Testing
 
 @Suite("Background threads")
 struct BackgroundThreadTests {
+    @Test("Passwords get at least a third as much of a busy core as other threads")
+    func passwords() async throws {
+        let hasher = PasswordHasher(cost: .init(rounds: 4, blockSize: 8, parallelism: 1))
+        let usual = getpriority(__priority_which_t(PRIO_PROCESS.rawValue), UInt32(getpid()))
+        let niceness = try await hasher.thread.run { getpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0) }
+        // Each step of niceness costs a fifth.
+        #expect(niceness - usual <= 5)
+    }
+
     @Test("Whoever waited for a background thread goes on with the usual priority")
     func priority() async throws {
         let thread = BackgroundThread(named: "test", limit: 100)

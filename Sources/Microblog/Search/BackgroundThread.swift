@@ -3,7 +3,7 @@ import Glibc
 import Synchronization
 import TupleSpace
 
-/// A thread for long work that must not slow other threads. It has the lowest priority.
+/// A thread for long work that must not slow other threads. It has a low priority.
 final class BackgroundThread: Sendable {
     private final class Queue: Sendable {
         private let jobs = Mutex<[@Sendable () -> Void]>([])
@@ -37,13 +37,14 @@ final class BackgroundThread: Sendable {
     private let limit: Int
 
     /// - limit: the number of jobs that may wait.
+    /// - niceness: 19 is the lowest priority. While other threads use all cores, such a thread gets only a hundredth of one.
     /// - rest: the pause after each job, as a multiple of the job's time, up to two seconds. A low priority alone is not enough, because
     ///   processor cores share caches, memory and execution units.
-    init(named name: String, limit: Int, rest: Double = 0) {
+    init(named name: String, limit: Int, niceness: Int32 = 19, rest: Double = 0) {
         self.limit = limit
         let worker = Thread { [queue, results] in
-            // 0 stands for this thread, and 19 is the lowest priority.
-            _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, 19)
+            // 0 stands for this thread.
+            _ = setpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0, niceness)
             while let job = queue.next() {
                 let began = ContinuousClock.now
                 job()

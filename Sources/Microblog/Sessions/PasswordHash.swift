@@ -56,7 +56,8 @@ struct PasswordHash: Equatable, Sendable {
 /// sign-ins do not slow down people who post.
 final class PasswordHasher: Sendable {
     let cost: PasswordHash.Cost
-    private let thread = BackgroundThread(named: "passwords", limit: 32, rest: 4)
+    /// Somebody waits for each hash. With the lowest priority, strangers who keep all cores busy would keep everybody from signing in.
+    let thread = BackgroundThread(named: "passwords", limit: 32, niceness: 3, rest: 4)
     /// The hash to compare with if there is no such account. Otherwise the shorter time would reveal that.
     private let nobodys: PasswordHash
 
