@@ -204,7 +204,9 @@ def check_upgrade(authority: Machine, machine: Machine) -> None:
 def check_removal(machine: Machine) -> None:
     machine.run("apt-get purge -y starling")
     machine.run("test -e /etc/starling/c.yaml && test -d /var/lib/starling/c && ! pgrep -x starling")
-    machine.run("dpkg -i /root/starling_*.deb && starling setup --yes && starling cluster status")
+    machine.run("dpkg -i /root/starling_*.deb && starling setup --yes")
+    # Setup may have asked another server. This one hears of the leader a moment after its start.
+    machine.wait("starling cluster status")
     print("purged, it left settings and data; installed again, the server goes on")
 
 
