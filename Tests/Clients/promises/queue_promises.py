@@ -38,7 +38,7 @@ class QueuePromises(Promise):
         sleep = Sleep(self.cluster.folder, self.place)
         victims = {"killed": self.start(), "asleep": self.start(**sleep.environment)}
         # Other libraries learn of the servers' own addresses.
-        cable = None if self.library.kind.is_native else Cable(self.cluster.base + 40 + NAMES.index("b"))
+        cable = None if self.library.kind.is_native else Cable([self.cluster.base + 40 + place for place in range(len(NAMES))])
         if cable:
             self.addCleanup(cable.close)
             victims["cut off"] = self.start(STARLING_WEB=cable.address)

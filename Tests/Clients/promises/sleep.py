@@ -36,10 +36,13 @@ class Sleep:
 
 
 class Cable:
-    """Forwards connections to a port of this machine until it is cut. Then nobody hears anything, not even that."""
+    """Forwards connections to a server of this machine until it is cut. Then nobody hears anything, not even that.
 
-    def __init__(self, port):
-        self.port, self.is_cut, self.sockets = port, False, []
+    Other tests kill each server meanwhile, so it takes the first of the ports at which one listens.
+    """
+
+    def __init__(self, ports):
+        self.ports, self.is_cut, self.sockets = ports, False, []
         self.listener = socket.create_server(("127.0.0.1", 0))
         self.address = f"http://127.0.0.1:{self.listener.getsockname()[1]}"
         threading.Thread(target=self.accept, daemon=True).start()
@@ -49,13 +52,17 @@ class Cable:
             while True:
                 near = self.listener.accept()[0]
                 self.sockets.append(near)
-                if self.is_cut:
-                    continue
-                with contextlib.suppress(OSError):
-                    far = socket.create_connection(("127.0.0.1", self.port))
-                    self.sockets.append(far)
-                    for ends in ((near, far), (far, near)):
-                        threading.Thread(target=self.forward, args=ends, daemon=True).start()
+                if not self.is_cut:
+                    self.connect(near)
+
+    def connect(self, near):
+        for port in self.ports:
+            with contextlib.suppress(OSError):
+                far = socket.create_connection(("127.0.0.1", port))
+                self.sockets.append(far)
+                for ends in ((near, far), (far, near)):
+                    threading.Thread(target=self.forward, args=ends, daemon=True).start()
+                return
 
     def forward(self, source, target):
         with contextlib.suppress(OSError):
@@ -63,7 +70,10 @@ class Cable:
                 if self.is_cut:
                     return
                 target.sendall(data)
-            target.shutdown(socket.SHUT_WR)
+        # A server that is killed resets its connections. The client must hear of that, too.
+        if not self.is_cut:
+            with contextlib.suppress(OSError):
+                target.shutdown(socket.SHUT_WR)
 
     def mend(self):
         """New connections work again, and old ones break."""
