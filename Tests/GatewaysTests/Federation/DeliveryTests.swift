@@ -267,7 +267,11 @@ struct DeliveryTests {
             }
             try await eventually("each of them has a record") { try await records() >= silent.count }
             for number in 1...20 { _ = try await site.post("number \(number)") }
-            try await eventually("the others have the next posts") { reached("number 20") == hosts.count }
+            // To parse 11,000 documents again and again would take the processor time that the deliveries need.
+            try await eventually("the others have the next posts") {
+                try await Task.sleep(for: .milliseconds(200))
+                return peer.requests.count >= 22 * hosts.count && reached("number 20") == hosts.count
+            }
             try await eventually("no other record is left") {
                 let late = try await server.count(LateRecord.template, in: FederationSpaces.hosts).count
                 return try await records() <= silent.count + 1 && late == 0
