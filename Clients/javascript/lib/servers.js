@@ -9,6 +9,8 @@ import { Turns } from "./turns.js";
 
 /** Seconds after which a server that says nothing is given up for another one. */
 const ATTEMPT = 5;
+/** How often an address is greeted whose answers break off. */
+const GREETINGS = 4;
 /** Seconds for which one request waits. Then it is asked again: its server may hang. Browsers have only six connections to a server without HTTP/2. */
 export const WAIT = isNode ? 20 : 5;
 /** Requests that wait at once; the other connections are for those that do not. */
@@ -69,11 +71,13 @@ export class Servers {
     async meet(cluster) {
         const began = now();
         const greetings = this.addresses.map(async (address, index) => {
-            for (;;) {
-                const { reply, problem, isLate } = await this.#attempt(address, "/v1/cluster", { headers: this.headers }, ATTEMPT);
+            // There need not be another address: a busy server may be silent for a moment, and one behind a proxy may die just now.
+            for (let attempts = 1; ; attempts++) {
+                const { reply, problem, isLate, mayBeDone } = await this.#attempt(address, "/v1/cluster", { headers: this.headers }, ATTEMPT);
                 if (reply?.json?.cluster_id) return { index, ...reply.json };
-                // A busy server may be silent for a moment, and there need not be another one.
-                if (!isLate || since(began) >= ATTEMPT) throw `${address}: ${problem}`;
+                const mayPass = reply ? PASSING.has(reply.status) : mayBeDone;
+                if (isLate ? since(began) >= ATTEMPT : !mayPass || attempts >= GREETINGS) throw `${address}: ${problem}`;
+                if (!isLate) await pause(0.05 * attempts);
             }
         });
         const first = await Promise.any(greetings).catch(({ errors }) => {

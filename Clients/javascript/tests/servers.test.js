@@ -44,6 +44,13 @@ test("the only server is met although it is silent at first", async () => {
     await cluster([busy]).meet("c");
 });
 
+test("the only address is met although the server behind it dies during the greeting", async () => {
+    const answers = [(request) => request.socket.destroy(), (_, response) => response.writeHead(502).end(), (_, response) => say(response, 200, { cluster_id: "c", members: [] })];
+    await cluster([await server((request, response) => answers.shift()(request, response))]).meet("c");
+    const broken = await server((request) => request.socket.destroy());
+    await assert.rejects(cluster([broken]).meet("c"), { code: "unreachable" });
+});
+
 test("a subscriber leaves a server that says that it is cut off, and goes on where it was", async () => {
     const stream = (...blocks) => (response) => response.writeHead(200, { "Content-Type": "text/event-stream" }).write(blocks.map((block) => `${block}\n\n`).join(""));
     const write = (position, number) => `id: ${position}\nevent: write\ndata: {"id":"${number}","tuple":[${number}],"caller":""}`;
