@@ -22,13 +22,15 @@ def run():
     parser.add_argument("players", nargs="*", help="which libraries; else all")
     parser.add_argument("--only", default="", metavar="WORD", help="only the promises with this word in their names")
     parser.add_argument("--port-base", type=int, help="the first of a hundred ports; else free ones are found")
+    parser.add_argument("--failed", type=Path, metavar="FILE", help="notes there which tests fail; if it names any, only those run")
     options = parser.parse_intermixed_args()
     if not options.program:
         parser.error("name the starling program, or set STARLING_PROGRAM")
     known = kinds(options.program)
     if unknown := set(options.players) - known.keys():
         parser.error(f"there is no player {', '.join(unknown)}; there are {', '.join(known)}")
-    chosen = options.players or known
+    again = failed_before(options.failed)
+    chosen = options.players or [name for name in known if not again or name in dict(again)]
     if missing := [name for name in chosen if not Path(known[name].command[0]).exists()]:
         parser.error(f"what plays for {', '.join(missing)} is not there: {known[missing[0]].command[0]}")
     found = [(suite, name) for suite in (Promises, QueuePromises) for name in unittest.TestLoader().getTestCaseNames(suite)]
@@ -43,26 +45,39 @@ def run():
         try:
             for library in libraries:
                 library.wait()
-            tests = [type(library.name, (suite,), {"library": library})(name) for suite, name in promises for library in libraries]
-            sys.exit(play(tests))
+            tests = [
+                type(library.name, (suite,), {"library": library})(name)
+                for suite, name in promises
+                for library in libraries
+                if not again or (library.name, name) in again
+            ]
+            failed = play(tests)
+            if options.failed:
+                options.failed.write_text("".join(f"{test.library.name} {test._testMethodName}\n" for test in failed))
+            sys.exit(bool(failed))
         finally:
             for library in libraries:
                 library.end()
 
 
+def failed_before(file):
+    """The libraries and promises that an earlier run has noted in a file."""
+    return [tuple(line.split()) for line in file.read_text().splitlines()] if file and file.exists() else []
+
+
 def play(tests):
-    """Runs all tests at once, since most of them wait. Returns whether any failed."""
-    failed = 0
+    """Runs all tests at once, since most of them wait. Returns those that failed."""
+    failed = []
     with ThreadPoolExecutor(len(tests)) as pool:
         for done in as_completed([pool.submit(one, test) for test in tests]):
             test, problem, skipped, seconds = done.result()
-            failed += bool(problem)
             outcome, reason = ("FAILED", "") if problem else ("skipped", f", since {skipped}") if skipped else ("passed", "")
             promise = test._testMethodName[5:].replace("_", " ")
             print(f"{outcome}  {test.library.name}: {promise} ({seconds:.1f} s{reason})", flush=True)
             if problem:
+                failed.append(test)
                 print("          " + problem.strip().replace("\n", "\n          "), flush=True)
-    return failed > 0
+    return failed
 
 
 def one(test):
