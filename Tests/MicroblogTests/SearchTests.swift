@@ -17,6 +17,40 @@ struct SearchTests {
         try await eventually("'\(text)' finds \(ids)") { await found(blog, text, for: reader) == ids }
     }
 
+    @Test("takes the last word for the beginning of any word, however many there are and wherever they stand")
+    func beginnings() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, carol) = (test.microblog, try await test.signIn("carol"))
+            let many = (0...SQLiteDatabase.mostCompletions).map { "stone\($0)" }.joined(separator: " ")
+            var hidden = Draft(message: "cold Windmühle")
+            hidden.details.warning = "Weather"
+            var ids: [TupleID] = []
+            for message in ["cold wind", "a Window", "windж winter", many, "stonework"] {
+                ids.append(try await blog.posts.post(Draft(message: message), as: carol))
+            }
+            ids.append(try await blog.posts.post(hidden, as: carol))
+            try await expect("WIND", [5, 2, 1, 0].map { ids[$0] }, in: blog)
+            #expect(
+                Set(blog.timelines.words.completions(of: "wind") ?? []) == ["wind", "window", "windж", "windmuhle"])
+            #expect(blog.timelines.words.completions(of: "stone") == nil)
+            for (text, places) in [
+                ("cold wind", [5, 0]), ("windmu", [5]), ("windmü", [5]), ("stone", [4, 3]), ("windy", []),
+                ("wind -cold", [2, 1]), ("wind cold", [0]), ("caro", []),
+            ] as [(String, [Int])] { #expect(await found(blog, text) == places.map { ids[$0] }, "\(text)") }
+        }
+    }
+
+    @Test("finds a word by its beginning even if the index has cut it within a character", .timeLimit(.minutes(2)))
+    func endlessWord() async throws {
+        try await TestMicroblog.use { test in
+            let message = "hellox" + String(repeating: "\u{10330}", count: 8_200)
+            let id = try await test.store.acting(as: .user("eve")).write(
+                Tuple([.string("eve"), .string("tea"), .string(message)]), to: "blog", key: nil
+            ).id
+            try await expect("hello", [id], in: test.microblog)
+        }
+    }
+
     @Test("keeps all words of a text with a zero when more is said about the post")
     func zero() async throws {
         try await TestMicroblog.use { test in

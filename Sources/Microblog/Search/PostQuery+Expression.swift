@@ -3,14 +3,12 @@ import TupleSpace
 /// Searches in the language of SQLite's FTS5.
 extension PostQuery {
     /// The expression for the search index. It may find too many posts: see `Condition.isExact`.
-    /// - author: finds posts by this user only; nil: by everybody.
+    /// - Parameters:
+    ///   - author: finds posts by this user only; nil: by everybody.
+    ///   - completions: returns all words of posts that begin with a word, or nil.
     /// - Returns: nil if the query asks for nothing.
-    func expression(by author: AccountName?) -> String? {
-        let wanted = parts.filter { $0.isWords && !$0.isExcluded }
-        var words = wanted.flatMap(\.condition.terms)
-        // The last word may be the beginning of one.
-        if case .words? = wanted.last?.condition, let last = words.popLast() { words.append(last + "*") }
-        var clauses = words.isEmpty ? [] : [Self.text(words.prefix(SearchWords.limit).joined(separator: " "))]
+    func expression(by author: AccountName?, completions: (String) -> [String]? = { _ in nil }) -> String? {
+        var clauses = wantedWords(completions).map { [Self.text($0)] } ?? []
         let others = parts.filter { !$0.isWords && !$0.isExcluded }
         clauses += others.compactMap(\.condition.clause)
         for names in [authors, author.map { [$0] } ?? []] where !names.isEmpty {
@@ -26,6 +24,22 @@ extension PostQuery {
         let all = clauses.joined(separator: " AND ")
         let unwanted = excluded.filter(\.condition.isExact).compactMap(\.condition.clause).prefix(SearchWords.limit)
         return unwanted.isEmpty ? all : "(\(all)) NOT (\(unwanted.joined(separator: " OR ")))"
+    }
+
+    /// The words and phrases that posts must have. The last word may be the beginning of one.
+    private func wantedWords(_ completions: (String) -> [String]?) -> String? {
+        let wanted = parts.filter { $0.isWords && !$0.isExcluded }
+        let terms = wanted.flatMap(\.condition.terms)
+        guard let last = terms.last else { return nil }
+        let all = terms.prefix(SearchWords.limit).joined(separator: " ")
+        guard case .words? = wanted.last?.condition, terms.count <= SearchWords.limit else { return all }
+        // FTS5 ignores a term whose letters it does not know, but not before `AND`.
+        let others = terms.dropLast()
+        guard others.allSatisfy({ $0.contains(where: \.isPlainLetterOrDigit) }),
+            let words = completions(last.filter { $0 != "\"" })
+        else { return all + "*" }
+        let any = words.isEmpty ? last : words.map { "\"\($0)\"" }.joined(separator: " OR ")
+        return (others + ["(\(any))"]).joined(separator: " AND ")
     }
 
     /// The people by one of whom the posts must be.

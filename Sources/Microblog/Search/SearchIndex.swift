@@ -274,6 +274,12 @@ package final class SearchIndex: Sendable {
 
     // MARK: - Searching
 
+    /// The words of posts that begin with this one; nil if a search must find them itself.
+    func completions(of beginning: String) -> [String]? {
+        guard ready.withLock({ $0 }) else { return nil }
+        return try? read { try $0.completions(of: beginning) }
+    }
+
     /// The newest posts between two ids that match an expression: see `PostQuery.expression`.
     /// - Throws: `notReady` while the index is being built.
     func search(_ expression: String, above: UInt64, below: UInt64, limit: Int) throws -> [TupleID] {

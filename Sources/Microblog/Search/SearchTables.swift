@@ -20,6 +20,7 @@ extension SQLiteDatabase {
             CREATE VIRTUAL TABLE IF NOT EXISTS \(table) USING fts5(
                 message, topic, beside, user, traits, claimed,
                 tokenize = "unicode61 remove_diacritics 2 categories 'L* N* Co Mn Mc'", prefix = '1 2 3');
+            CREATE VIRTUAL TABLE IF NOT EXISTS \(table)_words USING fts5vocab(\(table), instance);
             """
         }.joined(separator: "\n"))
         CREATE TABLE IF NOT EXISTS claims (

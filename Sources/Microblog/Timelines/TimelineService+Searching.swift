@@ -22,7 +22,7 @@ extension TimelineService {
         for reader: AccountName?
     ) async throws -> FoundPosts {
         guard let query = index.read({ $0.resolved(query, for: reader) }),
-            let expression = query.expression(by: author)
+            let expression = query.expression(by: author, completions: words.completions)
         else { return FoundPosts() }
         let (above, below) = query.bounds
         let first = max(above, bounds.above?.rawValue ?? 0)

@@ -1,0 +1,36 @@
+/// Finds the words of posts that begin with the last word of a search.
+///
+/// For a beginning of more than three letters, FTS5 first merges the lists of all posts with such words, even if only the newest are wanted. For whole
+/// words it reads only these. With a common word in a million posts, that takes 13 ms and 0.1 ms.
+extension SQLiteDatabase {
+    /// With more words than these, the search is left to FTS5.
+    static let mostCompletions = 24
+    /// In bytes.
+    private static let longestCompletion = 256
+
+    /// - Returns: all words in the index that begin with this one. Nil if they are too many or too long, or if FTS5 is as fast by itself.
+    func completions(of beginning: String) throws(Problem) -> [String]? {
+        // For other letters, only SQLite knows the form that they have in the index.
+        guard beginning.utf8.count > 3, beginning.allSatisfy(\.isPlainLetterOrDigit) else { return nil }
+        let beginning = beginning.lowercased()
+        var found: [String] = []
+        for table in SearchSource.allCases.compactMap(\.table) {
+            var least = beginning
+            while let word = try texts("SELECT term FROM \(table)_words WHERE term >= ? LIMIT 1", .text(least))?.first,
+                word.utf8.starts(with: beginning.utf8)
+            {
+                // FTS5 cuts very long words, even within a character. Such a word would come back again and again.
+                guard word.utf8.count <= Self.longestCompletion else { return nil }
+                if !found.contains(where: { $0.utf8.elementsEqual(word.utf8) }) { found.append(word) }
+                guard found.count <= Self.mostCompletions else { return nil }
+                least = word + "\u{1}"
+            }
+        }
+        return found
+    }
+}
+
+extension Character {
+    /// Whether this is one of the letters and digits of ASCII.
+    var isPlainLetterOrDigit: Bool { isASCII && (isLetter || isNumber) }
+}
