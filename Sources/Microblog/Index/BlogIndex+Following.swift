@@ -71,8 +71,7 @@ extension BlogIndex {
         for (space, fields) in spaces + Fact.arities {
             try await store.forEachTuple(in: space, fields: fields, as: server) { loader.add($0, $1, in: space) }
         }
-        if let now = clock.certainNow { loader.endPolls(upTo: now) }
-        return loader.state
+        return loader.finish(at: clock.certainNow)
     }
 
     /// - isComplete: whether the index was built from everything that the cluster had.

@@ -134,6 +134,12 @@ struct FactTable: Sendable {
         if kind == .boost { boosts[id] = mark } else { favourites[id] = mark }
     }
 
+    /// Adds the fact that a post answers another one.
+    /// - author: the number of the answered post's author, as the tuple claims.
+    mutating func add(reply id: UInt64, in post: UInt64, by person: Int32, to parent: UInt64, author: Int32) {
+        replies[id] = Reply(post: post, parent: parent, by: person, author: author)
+    }
+
     /// The number of the details in this tuple.
     func number(ofDetailsIn id: UInt64) -> Int32? { details[id]?.details }
 

@@ -44,6 +44,9 @@ struct FlatTable<Row: FlatRow>: Sendable {
     /// The maximum number of rows in a chunk.
     private static var chunkRows: Int { 512 }
 
+    /// The number of chunks at the end that are searched first.
+    private static var recentChunks: Int { 4 }
+
     /// Sorted by key. No chunk is empty.
     private var chunks: ContiguousArray<Chunk> = []
     private(set) var count = 0
@@ -60,7 +63,12 @@ struct FlatTable<Row: FlatRow>: Sendable {
     private func place(of key: Key) -> Place {
         // New tuples, which are not in the table yet, are looked up most often.
         guard let last = chunks.last?.last, !(last < key) else { return (chunks.count, 0) }
-        let chunk = chunks.withUnsafeBufferPointer { chunks in Self.search(chunks.count) { chunks[$0].last < key } }
+        let chunk = chunks.withUnsafeBufferPointer { chunks in
+            // Most other keys are those of recent posts.
+            let recent = chunks.count - Self.recentChunks
+            let first = recent > 0 && chunks[recent - 1].last < key ? recent : 0
+            return first + Self.search(chunks.count - first) { chunks[first + $0].last < key }
+        }
         return (
             chunk, chunks[chunk].rows.withUnsafeBufferPointer { Self.row(of: key, in: $0, upTo: chunks[chunk].last) }
         )

@@ -6,7 +6,8 @@ import TupleSpace
 /// There may be millions. Nearly all are posts, or say that somebody liked, answered or described one. These are read from their encodings, with names
 /// that are looked up by their bytes, in a third of the time. For all others, it does the same as for a change.
 struct IndexLoader {
-    private(set) var state: BlogIndex.State
+    private var state: BlogIndex.State
+    private var gathered = GatheredMarks()
     /// The numbers of people and topics in the index.
     private var people = TextNumbers()
     private var topics = TextNumbers()
@@ -39,8 +40,12 @@ struct IndexLoader {
         _ = state.apply(Event(position: start, kind: .write, space: space, tuple: stored, caller: ""))
     }
 
-    /// Polls that have ended by now are not news.
-    mutating func endPolls(upTo now: UInt64) { state.endPolls(upTo: now) }
+    /// - now: polls that have ended by this time are not news. Nil if the time is not known.
+    mutating func finish(at now: UInt64?) -> BlogIndex.State {
+        gathered.move(to: &state)
+        if let now { state.endPolls(upTo: now) }
+        return state
+    }
 
     // MARK: - People
 
@@ -96,17 +101,11 @@ struct IndexLoader {
         guard let kind = rest.nextString(), let name = rest.nextString(), let number = rest.nextInt(),
             let post = UInt64(exactly: number)
         else { return false }
-        switch (kind.count, fields.count) {
-        case (9, 4) where kind.elementsEqual("favourite".utf8): return addMark(.favourite, id, by: name, on: post, rest)
-        case (5, 4) where kind.elementsEqual("boost".utf8): return addMark(.boost, id, by: name, on: post, rest)
-        case (7, 4) where kind.elementsEqual("details".utf8): return addDetails(id, by: name, of: post, rest)
-        case (5, 5) where kind.elementsEqual("reply".utf8):
-            guard let parent = rest.nextInt().flatMap({ UInt64(exactly: $0) }),
-                let author = rest.nextString().flatMap({ knownPerson($0) })
-            else { return false }
-            let names = (by: state.people[Int(person(name))].name, author: state.people[Int(author)].name)
-            state.change(.reply(by: names.by, post: post, to: parent, author: names.author), id, isThere: true)
-            return true
+        switch fields.count {
+        case 4 where kind.spells("favourite"): return addMark(.favourite, id, by: name, on: post, rest)
+        case 4 where kind.spells("boost"): return addMark(.boost, id, by: name, on: post, rest)
+        case 4 where kind.spells("details"): return addDetails(id, by: name, of: post, rest)
+        case 5 where kind.spells("reply"): return addReply(id, by: name, in: post, rest)
         default: return false
         }
     }
@@ -117,10 +116,38 @@ struct IndexLoader {
         var rest = rest
         guard let author = rest.nextString().flatMap({ knownPerson($0) }) else { return false }
         let person = person(name)
-        state.add(kind, id, by: person, on: post, of: author)
-        guard let told = state.posts[post]?.author, told != person, account(of: told) < id else { return true }
-        state.tell(
-            told, .init(id: id, kind: kind == .boost ? .boost : .favourite, from: person, post: post, pollEnd: nil))
+        state.facts.add(kind, id, on: post, by: person, author: author)
+        state.marks.set(kind, id, by: person, on: post, isThere: true)
+        var told = state.posts[post]?.author
+        if let reader = told, !isTold(reader, of: id, by: person) { told = nil }
+        gathered.add(.init(id: id, post: post, by: person, told: told, isBoost: kind == .boost))
+        if gathered.isFull { gathered.move(to: &state) }
+        return true
+    }
+
+    /// Whether a person is notified of what another one did.
+    private mutating func isTold(_ reader: Int32, of id: UInt64, by person: Int32) -> Bool {
+        reader != person && account(of: reader) < id
+    }
+
+    /// - Returns: false unless this is the first tuple in which the author of a public post says what it answers.
+    private mutating func addReply(
+        _ id: UInt64, by name: UnsafeRawBufferPointer, in post: UInt64, _ rest: EncodedFields
+    ) -> Bool {
+        var rest = rest
+        guard let parent = rest.nextInt().flatMap({ UInt64(exactly: $0) }),
+            let author = rest.nextString().flatMap({ knownPerson($0) }), let person = knownPerson(name),
+            state.posts[post]?.author == person, state.limited.visibility(of: post) == nil,
+            state.marks.value(of: .parent, by: person, on: post) == nil
+        else { return false }
+        state.facts.add(reply: id, in: post, by: person, to: parent, author: author)
+        state.marks.set(.parent, id, by: person, on: post, isThere: true)
+        state.marks.set(answer: post, to: parent, isThere: true)
+        state.allAnswers.insert(post)
+        let reader = state.posts[parent]?.author ?? author
+        if isTold(reader, of: post, by: person) {
+            state.tell(reader, .init(id: post, kind: .mention, from: person, post: post, pollEnd: nil))
+        }
         return true
     }
 
@@ -157,13 +184,10 @@ extension BlogIndex.State {
         everything.insert(id)
         posts[id] = PostTable.Place(author: person, topic: topic)
     }
+}
 
-    /// Adds a favourite or boost without notifying anybody.
-    fileprivate mutating func add(
-        _ kind: MarkTable.Kind, _ id: UInt64, by person: Int32, on post: UInt64, of author: Int32
-    ) {
-        facts.add(kind, id, on: post, by: person, author: author)
-        if kind == .boost { people[Int(person)].boosts.insert(id) } else { people[Int(person)].favourites.insert(id) }
-        marks.set(kind, id, by: person, on: post, isThere: true)
+extension UnsafeRawBufferPointer {
+    fileprivate func spells(_ word: StaticString) -> Bool {
+        isSame(as: UnsafeRawBufferPointer(start: word.utf8Start, count: word.utf8CodeUnitCount))
     }
 }

@@ -49,9 +49,10 @@ struct NotificationList: RandomAccessCollection, Sendable {
 
     /// The index of the first notification with this id or a higher one.
     func place(of id: UInt64) -> Int {
-        // Most notifications are newer than all others.
-        guard let last = rows.last, last.id.value >= id else { return count }
-        var (low, high) = (removed, rows.count)
+        // Most notifications are newer than nearly all others, so the search begins at the end.
+        var (high, step) = (rows.count, 1)
+        while high - step >= removed, rows[high - step].id.value >= id { (high, step) = (high - step, step * 4) }
+        var low = Swift.max(removed, high - step + 1)
         while low < high {
             let middle = (low + high) / 2
             if rows[middle].id.value < id { low = middle + 1 } else { high = middle }
@@ -96,7 +97,7 @@ struct NotificationList: RandomAccessCollection, Sendable {
             // An array that grows by itself doubles its memory.
             rows.reserveCapacity(rows.count + Swift.max(4, rows.count / 4))
         }
-        rows.insert(row, at: removed + place)
+        if place == count { rows.append(row) } else { rows.insert(row, at: removed + place) }
         if let end = new.pollEnd { pollEnds[new.id] = end }
         return first == end
     }

@@ -113,7 +113,7 @@ extension UnsafeRawPointer {
 
 extension UnsafeRawBufferPointer {
     @inline(__always)
-    func isSame(as other: UnsafeRawBufferPointer) -> Bool {
+    package func isSame(as other: UnsafeRawBufferPointer) -> Bool {
         guard count == other.count else { return false }
         guard count >= 8, let start = baseAddress, let otherStart = other.baseAddress else {
             return shortWord == other.shortWord

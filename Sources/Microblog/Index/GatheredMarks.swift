@@ -1,0 +1,61 @@
+import TupleSpace
+
+/// Favourites and boosts on their way into the lists of people, while an index is built.
+///
+/// The lists of a thousand people do not fit into the processor's caches, and each insertion would wait for memory. So the marks are gathered, and then
+/// each person gets all of theirs at once.
+struct GatheredMarks {
+    struct Mark {
+        var id: UInt64
+        var post: UInt64
+        /// The number of the person who marked the post.
+        var by: Int32
+        /// The number of the person to notify; nil if there is none.
+        var told: Int32?
+        var isBoost: Bool
+    }
+
+    /// How many marks are gathered at a time.
+    private static let limit = 1 << 17
+
+    private var marks: ContiguousArray<Mark> = []
+
+    var isFull: Bool { marks.count >= Self.limit }
+
+    mutating func add(_ mark: Mark) { marks.append(mark) }
+
+    /// Moves all marks to the lists of those who made them, and to the notifications of the posts' authors.
+    mutating func move(to state: inout BlogIndex.State) {
+        for mark in sorted(among: state.people.count, by: { $0.by }) {
+            if mark.isBoost {
+                state.people[Int(mark.by)].boosts.insert(mark.id)
+            } else {
+                state.people[Int(mark.by)].favourites.insert(mark.id)
+            }
+        }
+        for mark in sorted(among: state.people.count, by: { $0.told }) {
+            guard let told = mark.told else { continue }
+            state.tell(
+                told,
+                .init(
+                    id: mark.id, kind: mark.isBoost ? .boost : .favourite, from: mark.by, post: mark.post, pollEnd: nil)
+            )
+        }
+        marks.removeAll(keepingCapacity: true)
+    }
+
+    /// A counting sort, which keeps the order of each person's marks. Marks without a person come first.
+    /// - person: not a key path, which Swift would look up for each mark.
+    private func sorted(among people: Int, by person: (Mark) -> Int32?) -> ContiguousArray<Mark> {
+        var starts = ContiguousArray<Int>(repeating: 0, count: people + 2)
+        for mark in marks { starts[Int(person(mark) ?? -1) + 2] += 1 }
+        for place in 1..<starts.count { starts[place] += starts[place - 1] }
+        var sorted = marks
+        for mark in marks {
+            let place = Int(person(mark) ?? -1) + 1
+            sorted[starts[place]] = mark
+            starts[place] += 1
+        }
+        return sorted
+    }
+}

@@ -1,0 +1,107 @@
+import ByteCoding
+import Testing
+
+@testable import Microblog
+@testable import TupleSpace
+
+/// The loader has short ways for the usual tuples. They must lead to the same index as the way of events.
+@Suite("Building the index after a restart")
+struct IndexLoaderTests {
+    /// Dora has no account, Carol's is younger than half of the posts, and nobody knows Eve.
+    private static let people: [AccountName] = ["ann", "bob", "carol", "dora"]
+    private static let posts = UInt64(10)...UInt64(49)
+
+    private struct Indexes {
+        var loader = IndexLoader(clock: ClusterClock())
+        var followed = BlogIndex.State()
+
+        mutating func add(account name: AccountName, _ id: UInt64) {
+            let fields: [Value] = [.string(name.key), .name(name), .string("user"), .string("active"), .map([])]
+            let stored = StoredTuple(id: TupleID(id), tuple: Tuple(fields))
+            loader.add(account: stored)
+            followed.add(stored)
+        }
+
+        mutating func add(_ tuple: Tuple, _ id: UInt64, in space: String) {
+            var writer = ByteWriter()
+            tuple.encode(into: &writer)
+            writer.bytes.withUnsafeBytes { loader.add(TupleID(id), EncodedFields($0), in: space) }
+            let (start, stored) = (Position(index: 0, ordinal: 0), StoredTuple(id: TupleID(id), tuple: tuple))
+            _ = followed.apply(Event(position: start, kind: .write, space: space, tuple: stored, caller: ""))
+        }
+    }
+
+    private func withPosts() -> Indexes {
+        var indexes = Indexes()
+        for (name, id) in zip(Self.people, [1, 2, 30] as [UInt64]) { indexes.add(account: name, id) }
+        for post in Self.posts {
+            let fields: [Value] = [.name(Self.people[Int(post) % 4]), .string("tea"), .string("hi")]
+            indexes.add(Tuple(fields), post, in: BlogSpaces.posts)
+        }
+        return indexes
+    }
+
+    /// Some facts are about posts that do not exist, or name the wrong author.
+    private func anyFact(withReplies: Bool, _ random: inout SeededGenerator) -> Fact {
+        let (post, other) = (UInt64.random(in: 8...49, using: &random), UInt64.random(in: 8...49, using: &random))
+        let name = Self.people[Int.random(in: 0..<4, using: &random)]
+        let author = (Self.people + ["eve"])[Int.random(in: 0..<5, using: &random)]
+        switch Int.random(in: 0..<(withReplies ? 4 : 2), using: &random) {
+        case 0: return .favourite(by: name, post: post, author: author)
+        case 1: return .boost(by: name, post: post, author: author)
+        case 2: return .reply(by: name, post: post, to: other, author: author)
+        default: return .reply(by: Self.people[Int(post) % 4], post: post, to: other, author: author)
+        }
+    }
+
+    private func ids(_ list: IDList) -> [UInt64] {
+        var ids: [UInt64] = []
+        list.forEach(newestFirst: false) { id in
+            ids.append(id)
+            return true
+        }
+        return ids
+    }
+
+    private func compare(_ loaded: BlogIndex.State, _ followed: BlogIndex.State) throws {
+        for name in Self.people {
+            let (one, other) = (try #require(loaded.person(name)), try #require(followed.person(name)))
+            #expect(one.notifications.map(loaded.notification) == other.notifications.map(followed.notification))
+            #expect(ids(one.favourites) == ids(other.favourites) && ids(one.boosts) == ids(other.boosts))
+        }
+        #expect(ids(loaded.allAnswers) == ids(followed.allAnswers))
+        for post in Self.posts {
+            let views = [loaded, followed].map { state in
+                var answers: [UInt64] = []
+                state.marks.forEachAnswer(to: post, newestFirst: false) { answer in
+                    answers.append(answer)
+                    return true
+                }
+                let marks = [MarkTable.Kind.favourite, .boost].map { state.marks.count($0, on: post) }
+                return "\(answers) \(marks) \(String(describing: state.parent(of: post)))"
+            }
+            #expect(views[0] == views[1])
+        }
+    }
+
+    @Test("gives the same lists, answers and notifications as events do", arguments: UInt64(1)...8)
+    func compared(seed: UInt64) throws {
+        var (random, indexes) = (SeededGenerator(state: seed), withPosts())
+        for id in UInt64(100)..<300 {
+            indexes.add(Tuple(anyFact(withReplies: true, &random).fields), id, in: BlogSpaces.relations)
+        }
+        let loaded = indexes.loader.finish(at: nil)
+        try compare(loaded, indexes.followed)
+        #expect(!loaded.allAnswers.isEmpty && loaded.person("ann")?.notifications.isEmpty == false)
+        for id in UInt64(100)..<300 { #expect(loaded.facts[id]?.fields == indexes.followed.facts[id]?.fields) }
+    }
+
+    @Test("loses no mark if there are more than are gathered at a time")
+    func many() throws {
+        var (random, indexes) = (SeededGenerator(state: 1), withPosts())
+        for id in UInt64(100)..<180_000 {
+            indexes.add(Tuple(anyFact(withReplies: false, &random).fields), id, in: BlogSpaces.relations)
+        }
+        try compare(indexes.loader.finish(at: nil), indexes.followed)
+    }
+}
