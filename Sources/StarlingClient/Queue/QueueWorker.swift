@@ -44,7 +44,7 @@ public final class QueueWorker: Sendable {
         name = "\(String(decoding: machine.prefix { $0 != 0 }.map(UInt8.init(bitPattern:)), as: UTF8.self)) \(getpid())"
     }
 
-    /// Stops taking jobs. `run` returns when the current jobs are done. Call this when a signal asks your program to end, for example.
+    /// Stops taking jobs. `run` returns when the current jobs are done.
     public func stop() {
         let takes = state.withLock { state in
             state.isStopping = true
@@ -53,10 +53,13 @@ public final class QueueWorker: Sendable {
         for take in takes { take.cancel() }
     }
 
+    /// Does jobs. The first SIGTERM stops the worker, and then the program, unless the program handles that signal itself.
     /// - Returns: the number of results.
     /// - Throws: the error of a function, if the number of attempts is not limited. The other functions finish their current jobs first.
     @discardableResult
     public func run() async throws -> Int {
+        let number = TerminationSignal.add { self.stop() }
+        defer { TerminationSignal.remove(number) }
         await withTaskGroup(of: Void.self) { group in
             for _ in 0..<max(1, rules.concurrency) { group.addTask { await self.place() } }
         }

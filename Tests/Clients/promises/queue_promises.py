@@ -1,6 +1,7 @@
 """The promises of queues and locks to whoever dies, sleeps, or is cut off."""
 
 import json
+import signal
 import time
 
 from .cluster import NAMES
@@ -119,6 +120,18 @@ class QueuePromises(Promise):
         work = self.begin(worker, "first")
         worker.ask("stop", queue=self.place)
         self.assertEqual(work.result(FORGOTTEN), 1)
+        self.assertEqual(self.one.ask("result", queue=self.place, job=first, timeout=0), "first")
+        self.assertIsNone(self.one.ask("result", queue=self.place, job=second, timeout=0))
+
+    def test_a_worker_that_is_terminated_finishes_the_job_at_hand(self):
+        self.need("add", "work", "result")
+        if self.library.name.startswith("python"):
+            self.skipTest("its player does not work in the main thread, which alone gets signals; Tests/Clients/python has this test")
+        first, second = self.add({"name": "first", "waits": 10}, {"name": "second"})
+        worker = self.start()
+        self.begin(worker, "first")
+        worker.process.terminate()
+        self.assertEqual(worker.process.wait(FORGOTTEN), -signal.SIGTERM)
         self.assertEqual(self.one.ask("result", queue=self.place, job=first, timeout=0), "first")
         self.assertIsNone(self.one.ask("result", queue=self.place, job=second, timeout=0))
 

@@ -1,0 +1,83 @@
+import Glibc
+import Synchronization
+import ZeroMQ
+
+/// Lets workers finish their current jobs after a SIGTERM, unless the program handles or ignores that signal itself.
+///
+/// The signal takes its usual effect when the last worker has ended. A second one takes it at once. Dispatch's signal sources cannot do this, because on
+/// Linux they never give a signal back.
+enum TerminationSignal {
+    private struct State {
+        var stops: [Int: @Sendable () -> Void] = [:]
+        var lastNumber = 0
+        var isWatched = false
+        var hasCome = false
+    }
+
+    private static let state = Mutex(State())
+
+    /// A signal handler may do little more than post a semaphore. A thread waits for it.
+    nonisolated(unsafe) private static let semaphore: UnsafeMutablePointer<sem_t> = {
+        let semaphore = UnsafeMutablePointer<sem_t>.allocate(capacity: 1)
+        sem_init(semaphore, 0, 0)
+        return semaphore
+    }()
+
+    private static let handler: @convention(c) @Sendable (Int32) -> Void = { _ in
+        signal(SIGTERM, SIG_DFL)
+        sem_post(TerminationSignal.semaphore)
+    }
+
+    /// The address of the present handler; 0 if there is none.
+    private static var present: Int {
+        var action = sigaction()
+        sigaction(SIGTERM, nil, &action)
+        return unsafeBitCast(action.__sigaction_handler.sa_handler, to: Int.self)
+    }
+
+    /// Calls `stop` when the signal comes.
+    /// - Returns: the number for `remove`.
+    static func add(_ stop: @escaping @Sendable () -> Void) -> Int {
+        let (number, hasCome) = state.withLock { state in
+            state.lastNumber += 1
+            state.stops[state.lastNumber] = stop
+            if !state.hasCome, present == 0 {
+                // The handler must not be the first to use the semaphore, which is made then.
+                _ = semaphore
+                state.isWatched = state.isWatched || (try? startThread(named: "termination") { watch() }) != nil
+                if state.isWatched { signal(SIGTERM, handler) }
+            }
+            return (state.lastNumber, state.hasCome)
+        }
+        if hasCome { stop() }
+        return number
+    }
+
+    static func remove(_ number: Int) {
+        state.withLock { state in
+            state.stops[number] = nil
+            if state.stops.isEmpty { giveBack(hasCome: state.hasCome) }
+        }
+    }
+
+    private static func watch() {
+        while sem_wait(semaphore) != 0 {}
+        let stops = state.withLock { state in
+            state.hasCome = true
+            // Since the signal came, a worker may have set the handler again, or the last one may have ended.
+            giveBack(hasCome: state.stops.isEmpty)
+            return Array(state.stops.values)
+        }
+        for stop in stops { stop() }
+    }
+
+    /// Removes the handler.
+    /// - hasCome: whether a signal takes its usual effect now.
+    private static func giveBack(hasCome: Bool) {
+        if present == unsafeBitCast(handler, to: Int.self) { signal(SIGTERM, SIG_DFL) }
+        guard hasCome else { return }
+        // The kernel drops the signal for the first process of a container.
+        if getpid() == 1, present == 0 { _exit(128 + SIGTERM) }
+        kill(getpid(), SIGTERM)
+    }
+}
