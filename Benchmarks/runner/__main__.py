@@ -22,6 +22,7 @@ import options as command_line
 import pages
 import paired
 import pictures
+import profiles
 import readers
 import report
 import requirements
@@ -125,6 +126,7 @@ MODES: dict[str, tuple[Parse, Run]] = {
     "timelines": (timelines.parse, timelines.run),
     "search": (search.parse, search.run),
     "idle": (idle.parse, idle.run),
+    "profiles": (profiles.parse, profiles.run),
     "pictures": (pictures.parse, pictures.run),
     "waiting": (waiting.parse, waiting.run),
     "queue": (work_queue.parse, run_matrix),
