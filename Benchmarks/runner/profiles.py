@@ -56,7 +56,9 @@ def sample(pid: int, load: Callable[[], object], file: Path, options: argparse.N
     command = ["perf", "record", "-g", "-F", "4999", "-p", str(pid), "-o", str(file), "--", "sleep", str(options.seconds)]
     recording = processes.start(command, file.with_suffix(".log"))
     load()
-    if recording.wait():
+    status = recording.wait()
+    processes.stop([recording])
+    if status:
         raise Failure(f"perf cannot sample the server: {tail(recording.log)}")
     report = ["perf", "report", "-i", str(file), "--stdio", "--no-children", "-g", "none", "-t", ";", "-F", "sample,comm,dso"]
     return shares(processes.run(report, 300), Path(options.starling).resolve().name)
