@@ -21,7 +21,13 @@ allow perf, which it does for root. Takes a minute."""
 IDLE, OTHER = "idle second", "other"
 # By the beginning of the name that perf reports.
 THREADS = {"oot.default-qos": "handlers", "NIO": "HTTP", "replica": "replica", "ZMQ": "ZeroMQ", "storage": "log", "segments": "log"}
-CODE = {"[kernel": "kernel", "libswift": "Swift's runtime", "libc.": "libc", "libzmq": "libzmq, libsodium", "libsodium": "libzmq, libsodium"}
+CODE = {
+    "[kernel": "kernel",
+    "libswift": "Swift's runtime",
+    "libc.": "libc",
+    "libzmq": "libzmq, libsodium",
+    "libsodium": "libzmq, libsodium",
+}
 OWN = "Starling and its packages"
 
 Shares = dict[str, float]  # percent of the samples, by row of the table
@@ -87,6 +93,8 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     for what in (timelines.HOME, timelines.CHANGED, timelines.POST):
         say(f"sampling: {what}")
         file = work / f"{what.replace(' ', '-')}.perf"
-        profiles[what] = sample(side.cluster.servers[side.leader].pid, partial(side.rate, what, options, processes), file, options, processes)
+        profiles[what] = sample(
+            side.cluster.servers[side.leader].pid, partial(side.rate, what, options, processes), file, options, processes
+        )
     say("\n".join(markdown(profiles)))
     return 0
