@@ -5,7 +5,7 @@
 extension SQLiteDatabase {
     /// With more words than these, the search is left to FTS5.
     static let mostCompletions = 24
-    /// In bytes.
+    /// The bytes of the longest word.
     private static let longestCompletion = 256
 
     /// - Returns: all words in the index that begin with this one. Nil if they are too many or too long, or if FTS5 is as fast by itself.
@@ -19,7 +19,7 @@ extension SQLiteDatabase {
             while let word = try texts("SELECT term FROM \(table)_words WHERE term >= ? LIMIT 1", .text(least))?.first,
                 word.utf8.starts(with: beginning.utf8)
             {
-                // FTS5 cuts very long words, even within a character. Such a word would come back again and again.
+                // FTS5 cuts very long words, even within a character. The loop would find a cut word for ever.
                 guard word.utf8.count <= Self.longestCompletion else { return nil }
                 if !found.contains(where: { $0.utf8.elementsEqual(word.utf8) }) { found.append(word) }
                 guard found.count <= Self.mostCompletions else { return nil }

@@ -112,7 +112,7 @@ extension SQLiteDatabase {
 
     // MARK: - Facts
 
-    /// What a user's facts say about a post: its words and traits, and whether it is a quote.
+    /// The words and traits that a user's facts give a post, and whether they call it a quote.
     private func claims(
         about post: TupleID, by user: AccountName
     ) throws(Problem) -> (words: String, traits: String, sayQuote: Bool) {
@@ -136,7 +136,7 @@ extension SQLiteDatabase {
                 "DELETE FROM claims WHERE post = ? AND user = ? AND kind = ? AND tuple <= ?",
                 post, user, .int(source.rawValue), .id(claim.id))
         }
-        // Only the facts of the post's author count. To write a row anew takes long, so do it only if something changes.
+        // A row takes facts only from the post's author. Rewriting a row is slow, so unchanged rows are skipped.
         for table in SearchSource.allCases.compactMap(\.table) {
             guard let old = try row(of: claim.post, by: claim.user, in: table) else { continue }
             let claims = try claims(about: claim.post, by: claim.user)

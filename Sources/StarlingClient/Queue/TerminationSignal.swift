@@ -4,8 +4,7 @@ import ZeroMQ
 
 /// Lets workers finish their current jobs after a SIGTERM, unless the program handles or ignores that signal itself.
 ///
-/// The signal takes its usual effect when the last worker has ended. A second one takes it at once. Dispatch's signal sources cannot do this, because on
-/// Linux they never give a signal back.
+/// The signal takes its usual effect when the last worker has ended. A second one takes it at once.
 enum TerminationSignal {
     private struct State {
         var stops: [Int: @Sendable () -> Void] = [:]
@@ -17,6 +16,8 @@ enum TerminationSignal {
     private static let state = Mutex(State())
 
     /// A signal handler may do little more than post a semaphore. A thread waits for it.
+    ///
+    /// Proof for `nonisolated(unsafe)`: the pointer never changes and is never freed, and a POSIX semaphore may be used from any thread.
     nonisolated(unsafe) private static let semaphore: UnsafeMutablePointer<sem_t> = {
         let semaphore = UnsafeMutablePointer<sem_t>.allocate(capacity: 1)
         sem_init(semaphore, 0, 0)

@@ -261,13 +261,13 @@ struct DeliveryTests {
                 print("500 servers got a post within \(ContinuousClock.now - began)")
             }
             #expect(peer.arrivals.count { !$0.host.hasPrefix("silent") } == 2 * hosts.count)
-            // What the cluster remembers of the silent ones does not grow with the posts.
+            // The cluster's records of silent servers do not grow with the posts.
             func records() async throws -> Int {
                 Int(try await server.count(HostRecord.template(), in: FederationSpaces.hosts).count)
             }
             try await eventually("each of them has a record") { try await records() >= silent.count }
             for number in 1...20 { _ = try await site.post("number \(number)") }
-            // To parse 11,000 documents again and again would take the processor time that the deliveries need.
+            // `reached` parses 11,000 documents. Without the pause and the count, it would take the processor time that the deliveries need.
             try await eventually("the others have the next posts") {
                 try await Task.sleep(for: .milliseconds(200))
                 return peer.requests.count >= 22 * hosts.count && reached("number 20") == hosts.count
