@@ -46,6 +46,11 @@ struct ClientOperation {
         if case .command(.endSession) = kind { true } else { false }
     }
 
+    /// The number of the command that this operation cancels, if it does.
+    var cancelled: UInt64? {
+        if case .command(.cancel(let sequence)) = kind { sequence } else { nil }
+    }
+
     var isQuery: Bool {
         if case .query = kind { true } else { false }
     }

@@ -10,6 +10,9 @@ package final class SimulatedClient {
     /// The space with the tuples that give rights, for policies that refer to them.
     static let grants = "grants"
 
+    /// A client with more operations under way has a fault. Without this limit, such a run would take hours instead of failing.
+    private static let mostOperations = 5_000
+
     enum SessionState { case none, opening, open }
 
     package let number: Int
@@ -123,6 +126,10 @@ package final class SimulatedClient {
         operation.credential = credential ?? (operation.isQuery ? .anonymous : ownName)
         cluster.history.begins(operation, client: number, at: cluster.now)
         operations.append(operation)
+        if operations.count > Self.mostOperations {
+            cluster.checker.report(
+                "clients do not flood the cluster", "client \(number) has \(operations.count) operations under way")
+        }
         send(operations.count - 1, in: cluster)
         return operation.id
     }
@@ -332,8 +339,10 @@ package final class SimulatedClient {
         send(place, in: cluster)
     }
 
+    /// Cancels all attempts, unless this is still under way. Otherwise the load would grow with the square of the time without a majority.
     private func cancel(_ operation: ClientOperation, in cluster: SimulatedCluster) {
-        guard state == .open else { return }
+        let isUnderWay = operations.contains { $0.cancelled.map(operation.usedSequences.contains) ?? false }
+        guard state == .open, !isUnderWay else { return }
         for sequence in operation.usedSequences { submit(.command(.cancel(sequence: sequence)), in: cluster) }
     }
 
