@@ -10,15 +10,15 @@ struct BatchPaceTests {
     /// One that has known entries of so many bytes under way for a while; the last began at 10 ms.
     private func pace(usually bytes: Int) -> BatchPace {
         var pace = BatchPace()
-        for _ in 0..<100 { pace.proposed(underWay: bytes, at: at(10_000)) }
+        for _ in 0..<100 { pace.proposed(commands: 1, underWay: bytes, at: at(10_000)) }
         return pace
     }
 
     private func isTime(_ pace: BatchPace, _ bytes: Int, underWay: Int, idle: Bool = true, _ now: UInt64) -> Bool {
-        pace.isTime(for: bytes, underWay: underWay, limit: 100_000, isDiskIdle: idle, now: at(now))
+        pace.isTime(for: (1, bytes), underWay: underWay, limit: 100_000, isDiskIdle: idle, now: at(now))
     }
 
-    @Test("Whoever comes alone waits for nobody, whatever was usual before")
+    @Test("A client that comes alone waits for nobody, however large its entries were")
     func alone() {
         #expect(isTime(pace(usually: 20_000), 300, underWay: 0, 10_100))
         #expect(isTime(BatchPace(), 300, underWay: 300, 10_100), "one of two clients")
@@ -44,7 +44,38 @@ struct BatchPaceTests {
     @Test("What was usual is soon forgotten")
     func forgets() {
         var pace = pace(usually: 20_000)
-        for _ in 0..<40 { pace.proposed(underWay: 300, at: at(20_000)) }
+        for _ in 0..<40 { pace.proposed(commands: 1, underWay: 300, at: at(20_000)) }
         #expect(isTime(pace, 300, underWay: 300, 20_100))
+    }
+
+    /// Whether commands of 300 bytes become an entry, after a group's entry at 10 ms.
+    private func isTime(after group: Int, _ commands: Int, isCommitted: Bool = true, _ now: UInt64) -> Bool {
+        var pace = BatchPace()
+        pace.proposed(commands: group, underWay: group * 300, at: at(10_000))
+        return pace.isTime(
+            for: (commands, commands * 300), underWay: isCommitted ? 0 : group * 300, limit: 100_000, isDiskIdle: true,
+            now: at(now))
+    }
+
+    @Test("A group of clients stays in one entry, which waits at most three milliseconds for them")
+    func groups() {
+        #expect(!isTime(after: 32, 8, 11_000), "the first of them")
+        #expect(isTime(after: 32, 29, 11_000), "nearly all")
+        #expect(isTime(after: 32, 8, 13_000), "the others have left")
+        #expect(!isTime(after: 16, 16, isCommitted: false, 11_000), "two groups become one")
+        #expect(isTime(after: 4, 1, 10_100), "a few clients are no group")
+        #expect(isTime(after: 500, 128, 10_100), "a crowd has several entries under way")
+    }
+
+    @Test("The last client of a group waits only once")
+    func lastOfGroup() {
+        var (pace, now, waits) = (BatchPace(), UInt64(10_000), 0)
+        pace.proposed(commands: 64, underWay: 20_000, at: at(now))
+        for _ in 0..<100 {
+            now += 500
+            if !isTime(pace, 300, underWay: 0, now) { (now, waits) = (now + 2_500, waits + 1) }
+            pace.proposed(commands: 1, underWay: 300, at: at(now))
+        }
+        #expect(waits == 1)
     }
 }

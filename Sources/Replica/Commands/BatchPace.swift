@@ -5,26 +5,48 @@ import Raft
 /// Every entry, large or small, costs each server a sync, and the leader a message to each follower. So under load it pays to wait a little for
 /// larger entries. But a client that is nearly alone should not have to wait.
 ///
-/// Two other rules were no faster: to propose nothing while the disk is busy, and to wait up to 0.3 ms for clients that were just answered.
+/// Clients that were answered together come back together, one after the other. If the first of them got an entry of its own, the others would wait for
+/// it, and the group would fall apart into many small entries.
 struct BatchPace: Sendable {
     /// While the disk is idle, a batch waits at most this long for more commands.
     private static let patienceNanoseconds: UInt64 = 1_000_000
 
+    /// From this number of commands in an entry on, their clients count as a group.
+    private static let smallestGroup = 8.0
+    /// A batch with this many commands waits for no group. Larger groups are faster if several entries are under way.
+    private static let largestGroup = 128.0
+    /// A batch waits for a group until this time has passed since the last entry.
+    private static let groupPatienceNanoseconds: UInt64 = 3_000_000
+
+    /// The number of commands in the largest recent entries.
+    private var group = 0.0
     private var proposedAt = MonotonicTime.zero
     /// The bytes of entries that are usually under way at the same time. This is how much all clients send before they wait for answers.
     private var usualBytes = 0
 
     /// - Parameters:
-    ///   - bytes: the size of the collected commands.
+    ///   - batch: the collected commands.
     ///   - underWay: the bytes of entries that are proposed and not committed.
     ///   - limit: the size from which on a batch never waits.
-    func isTime(for bytes: Int, underWay: Int, limit: Int, isDiskIdle: Bool, now: MonotonicTime) -> Bool {
+    func isTime(
+        for batch: (commands: Int, bytes: Int), underWay: Int, limit: Int, isDiskIdle: Bool, now: MonotonicTime
+    ) -> Bool {
+        if batch.bytes < limit, awaitsGroup(with: batch.commands, isCommitted: underWay == 0, now: now) { return false }
         if isDiskIdle, underWay == 0 || now.since(proposedAt) >= Self.patienceNanoseconds { return true }
-        return bytes >= min(limit, max(underWay, usualBytes / 2))
+        return batch.bytes >= min(limit, max(underWay, usualBytes / 2))
+    }
+
+    /// - isCommitted: whether all entries are committed. Otherwise their clients will join the batch, too.
+    private func awaitsGroup(with commands: Int, isCommitted: Bool, now: MonotonicTime) -> Bool {
+        guard group >= Self.smallestGroup, now.since(proposedAt) < Self.groupPatienceNanoseconds else { return false }
+        return Double(commands) < (isCommitted ? min(Self.largestGroup, group * 0.9) : Self.largestGroup)
     }
 
     /// - Parameter underWay: the bytes under way, including the new entry.
-    mutating func proposed(underWay: Int, at now: MonotonicTime) {
+    mutating func proposed(commands: Int, underWay: Int, at now: MonotonicTime) {
+        // A group that did not come in time is forgotten.
+        let isLate = now.since(proposedAt) >= Self.groupPatienceNanoseconds
+        group = max(Double(commands), isLate ? 0 : group * 0.98)
         proposedAt = now
         usualBytes += (underWay - usualBytes) / 8
     }

@@ -17,7 +17,8 @@ extension Replica {
         guard
             commands.postponed != nil
                 || commands.pace.isTime(
-                    for: commands.batch.byteCount, underWay: raft.uncommittedBytes, limit: settings.batchBytes,
+                    for: (commands.batch.commandCount, commands.batch.byteCount), underWay: raft.uncommittedBytes,
+                    limit: settings.batchBytes,
                     isDiskIdle: lastStored == lastWrite, now: now)
         else { return }
         tellLevel()
@@ -42,6 +43,7 @@ extension Replica {
         guard let lease = leaseClock.now(now) else { return }
         let stamp = settings.mutations.contains(.leaseTimeFromWallClock) ? wallMilliseconds : lease
         let time = settings.mutations.contains(.leaderTrustsItsClock) ? wallMilliseconds : clusterTime
+        let count = commands.postponed == nil ? commands.batch.commandCount : 0
         let payload = commands.postponed ?? commands.batch.finish(leaseTime: stamp, wallStamp: time)
         commands.postponed = nil
         do {
@@ -50,7 +52,7 @@ extension Replica {
             // A postponed entry is older than the batch, which may still have commands of other servers.
             if commands.batch.isEmpty { commands.isAwaitedElsewhere = false }
             commands.proposed.append((place.index, now, raft.uncommittedBytes))
-            commands.pace.proposed(underWay: raft.uncommittedBytes, at: now)
+            commands.pace.proposed(commands: count, underWay: raft.uncommittedBytes, at: now)
         } catch .busy, .transferring {
             // If the transfer succeeds, these commands go to the new leader once it is known: see `roleChanged`.
             commands.postponed = payload
