@@ -82,12 +82,13 @@ extension Replica {
             if isLeader, !outcomes.isEmpty { applying.awaitedElsewhere = index }
             return
         }
-        let replies = applied.bytes.bytes
+        // Reading `isLeader` within the closure would copy the replica.
+        let (replies, leads) = (applied.bytes.bytes, isLeader)
         replies.withUnsafeBytes { bytes in
             for outcome in outcomes {
                 let key = CommandKey(session: outcome.session, sequence: outcome.sequence)
                 guard let pending = commands.pending.remove(key) else {
-                    if isLeader { applying.awaitedElsewhere = index }
+                    if leads { applying.awaitedElsewhere = index }
                     continue
                 }
                 if !commands.refusals.isEmpty, let refusal = commands.refusals.removeValue(forKey: key) {

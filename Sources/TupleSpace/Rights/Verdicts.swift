@@ -4,19 +4,22 @@ struct Verdicts {
     private static let limit = 10_000
 
     private let permission: Permission
+    private let caller: Caller
     /// The numbers of the fields on which the permission depends.
     private let fields: [Int]
     private var known: [Int: Bool] = [:]
 
     init(_ permission: Permission, for caller: Caller) {
         self.permission = permission
+        self.caller = caller
         // A condition that names the caller never holds for an anonymous caller, so its fields do not matter.
         let conditions = permission.clauses.joined().filter { !caller.name.isEmpty || !$0.asksForCaller }
         fields = Set(conditions.flatMap(\.fieldNumbers)).sorted()
     }
 
-    /// - Parameter judge: decides about a tuple. It is called once for all tuples that have the same values in the relevant fields.
-    mutating func allows(_ tuple: UnsafeRawBufferPointer, _ judge: (Permission) -> Bool) -> Bool {
+    /// - Parameter machine: decides once for all tuples that have the same values in the relevant fields. A closure in its place may copy the whole
+    ///   machine for each tuple.
+    mutating func allows(_ tuple: UnsafeRawBufferPointer, in machine: borrowing StateMachine) -> Bool {
         if permission.isEverything { return true }
         // The hash has a random seed for each process, so that nobody can construct a tuple whose hash equals that of another.
         var hasher = Hasher()
@@ -27,7 +30,7 @@ struct Verdicts {
         }
         let key = hasher.finalize()
         if let verdict = known[key] { return verdict }
-        let verdict = judge(permission)
+        let verdict = machine.allows(permission, tuple, for: caller)
         if known.count >= Self.limit { known.removeAll(keepingCapacity: true) }
         known[key] = verdict
         return verdict

@@ -65,7 +65,7 @@ extension StateMachine {
         for id in ids where found.bytes.count < Limits.pageBytes {
             tuples.withVisible(id.rawValue, inSpace: number) { tuple in
                 guard EncodedTemplate.matches(template, tuple),
-                    verdicts.allows(tuple, { allows($0, tuple, for: caller) })
+                    verdicts.allows(tuple, in: self)
                 else { return }
                 found.bytes.write(raw: tuple)
             }

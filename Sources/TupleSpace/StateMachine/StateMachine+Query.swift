@@ -85,7 +85,7 @@ extension StateMachine {
         var count = 0
         let gaveUp = tuples.search(
             query.template, in: query.space, examining: min(limit, tuples.examinedCandidates),
-            where: { tuple in verdicts.allows(tuple) { allows($0, tuple, for: caller) } }
+            where: { verdicts.allows($0, in: self) }
         ) { _, _ in
             count += 1
             return count <= limit
@@ -134,7 +134,7 @@ extension StateMachine {
         var more = false
         let gaveUp = tuples.search(
             query.template, in: query.space, TupleTable.Bounds(page), examining: min(limit, tuples.examinedCandidates),
-            where: { tuple in verdicts.allows(tuple) { allows($0, tuple, for: caller) } }
+            where: { verdicts.allows($0, in: self) }
         ) { id, tuple in
             let fits = count < page.limit && (count == 0 || reply.count - start + tuple.count + 8 <= Limits.pageBytes)
             guard fits else {

@@ -27,9 +27,7 @@ extension StateMachine {
         var verdicts = Verdicts(permission, for: caller)
         tuples.records.forEachVisible(labelled: number) { id, tuple in
             let encoded = EncodedFields(tuple)
-            guard fields.contains(encoded.count), verdicts.allows(tuple, { allows($0, tuple, for: caller) }) else {
-                return
-            }
+            guard fields.contains(encoded.count), verdicts.allows(tuple, in: self) else { return }
             visit(TupleID(id), encoded)
         }
         return .success(())
