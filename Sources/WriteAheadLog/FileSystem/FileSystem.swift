@@ -155,7 +155,9 @@ extension OpenFile {
     /// Blocks that are only reserved count as unwritten. The first write to each would also change metadata, and its sync would take a third longer.
     public func zeroFill(_ length: UInt64) throws(FileSystemError) {
         try allocate(length)
-        let piece = 1 << 20
+        // Linux caches a large write in one large unit, and looks at all its blocks for each later write and sync. That took a fifth of their
+        // processor time.
+        let piece = 64 << 10
         let zeros = [UInt8](repeating: 0, count: Int(min(length, UInt64(piece))))
         var offset: UInt64 = 0
         while offset < length {
@@ -164,7 +166,7 @@ extension OpenFile {
                 try write(UnsafeRawBufferPointer(UnsafeBufferPointer(rebasing: buffer[..<count])), at: offset)
             }
             offset += UInt64(count)
-            try syncData()
+            if offset.isMultiple(of: 1 << 20) || offset == length { try syncData() }
         }
     }
 }
