@@ -72,6 +72,19 @@ struct ByteScan {
     }
 
     private mutating func longVarint() -> UInt64 {
+        // The ids of tuples have nine bytes, and are the usual numbers.
+        if remaining >= 9 {
+            var word = UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self))
+            let last = bytes[offset + 8]
+            if ~word & 0x8080_8080_8080_8080 == 0, last < 0x80 {
+                // Join the groups of 7 bits to groups of 14, 28 and 56.
+                word = word & 0x007F_007F_007F_007F | (word & 0x7F00_7F00_7F00_7F00) >> 1
+                word = word & 0x0000_3FFF_0000_3FFF | (word & 0x3FFF_0000_3FFF_0000) >> 2
+                word = word & 0x0FFF_FFFF | (word & 0x0FFF_FFFF_0000_0000) >> 4
+                offset += 9
+                return word | UInt64(last) << 56
+            }
+        }
         var value: UInt64 = 0
         var shift: UInt64 = 0
         while shift <= 63 {

@@ -1,7 +1,7 @@
 /// Keys and ids on their way into a large index.
 ///
-/// Such an index does not fit into the processor's caches, and each insertion would wait for memory. So the keys are gathered first, and then each part
-/// of the index gets all of its own at once. That takes less than half of the time.
+/// Such an index does not fit into the processor's caches, and each insertion would wait for memory. So the entries are gathered first. Then the index
+/// is filled part by part, and each key gets all its ids at once.
 struct GatheredPostings: Sendable {
     private struct Entry: BitwiseCopyable, Sendable {
         var key: UInt64
@@ -9,26 +9,53 @@ struct GatheredPostings: Sendable {
     }
 
     /// The number of upper bits that the keys of a part have in common.
-    private static let commonBits: UInt64 = 10
+    private static let commonBits: UInt64 = 8
     /// How many entries are gathered at a time. They take 16 bytes each.
     private static let limit = 4 << 20
+    /// The number of entries in a block.
+    private static let blockEntries = 256
 
-    private var parts = ContiguousArray<ContiguousArray<Entry>>(repeating: [], count: 1 << Int(commonBits))
-    private var count = 0
+    /// Blocks of entries, each of one part. With an array for each part, adding an entry would wait for that array's header.
+    private var entries: ContiguousArray<Entry> = []
+    /// For each part, the places at which its blocks begin.
+    private var blocks = ContiguousArray<ContiguousArray<Int>>(repeating: [], count: 1 << Int(commonBits))
+    /// For each part, the place after its last entry.
+    private var ends = ContiguousArray<Int>(repeating: 0, count: 1 << Int(commonBits))
 
-    var isFull: Bool { count >= Self.limit }
+    var isFull: Bool { entries.count >= Self.limit }
 
+    @inline(__always)
     mutating func add(_ key: UInt64, _ id: UInt64) {
-        parts[Int(truncatingIfNeeded: key >> (64 - Self.commonBits))].append(Entry(key: key, id: id))
-        count += 1
+        let part = Int(truncatingIfNeeded: key >> (64 - Self.commonBits))
+        let place = ends[part].isMultiple(of: Self.blockEntries) ? beginBlock(of: part) : ends[part]
+        entries[place] = Entry(key: key, id: id)
+        ends[part] = place + 1
     }
 
-    /// Moves all entries to the index, those of each key in the order in which they came.
+    /// - Returns: the place at which the new block begins.
+    private mutating func beginBlock(of part: Int) -> Int {
+        let start = entries.count
+        // A large array that doubled again and again would touch twice the memory.
+        if start == Self.limit / 16 { entries.reserveCapacity(Self.limit + Self.limit / 8) }
+        blocks[part].append(start)
+        entries.append(contentsOf: repeatElement(Entry(key: 0, id: 0), count: Self.blockEntries))
+        return start
+    }
+
+    /// Moves all entries to the index.
     mutating func move(to index: inout PostingIndex) {
-        for part in parts.indices {
-            for entry in parts[part] { index.insert(entry.key, entry.id) }
-            parts[part].removeAll(keepingCapacity: true)
+        var groups = PostingGroups()
+        for part in blocks.indices {
+            guard let last = blocks[part].last else { continue }
+            for start in blocks[part] {
+                for entry in entries[start..<(start == last ? ends[part] : start + Self.blockEntries)] {
+                    groups.add(entry.key, entry.id)
+                }
+            }
+            groups.removeAll { key, ids in index.insert(key, contentsOf: ids) }
+            blocks[part].removeAll(keepingCapacity: true)
+            ends[part] = 0
         }
-        count = 0
+        entries.removeAll(keepingCapacity: true)
     }
 }

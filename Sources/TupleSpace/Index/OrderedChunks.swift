@@ -81,6 +81,23 @@ struct OrderedChunks<Element: Comparable & BitwiseCopyable & Sendable>: Sendable
         chunks[tail].last = element
     }
 
+    /// Adds elements that ascend strictly, and are above all others.
+    mutating func append(contentsOf elements: UnsafeBufferPointer<Element>) {
+        guard let first = elements.first else { return }
+        insert(first)
+        count += elements.count - 1
+        var start = 1
+        while start < elements.count {
+            if chunks[chunks.count - 1].count >= Self.chunkLimit { chunks.append(Chunk(items: [], last: first)) }
+            let tail = chunks.count - 1
+            let end = min(elements.count, start + Self.chunkLimit - chunks[tail].count)
+            chunks[tail].items.reserveCapacity(chunks[tail].items.count + end - start)
+            chunks[tail].items.append(contentsOf: UnsafeBufferPointer(rebasing: elements[start..<end]))
+            chunks[tail].last = elements[end - 1]
+            start = end
+        }
+    }
+
     private mutating func closeUp(_ index: Int) {
         chunks[index].items.removeFirst(chunks[index].head)
         chunks[index].head = 0

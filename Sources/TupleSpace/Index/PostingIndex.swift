@@ -83,6 +83,13 @@ struct PostingIndex: Sendable {
         }
     }
 
+    /// Inserts several ids under one key. This is fastest if they ascend, and are above the key's other ids.
+    mutating func insert(_ key: UInt64, contentsOf ids: UnsafeBufferPointer<UInt64>) {
+        guard let first = ids.first else { return }
+        insert(key, first)
+        if ids.count > 1 { shards[shard(key)].insert(key, more: UnsafeBufferPointer(rebasing: ids[1...])) }
+    }
+
     /// Moves half of a shard's keys, those with the next bit set, to a new shard.
     private mutating func split(_ place: Int, with key: UInt64) {
         let depth = shards[place].depth
@@ -110,6 +117,17 @@ extension PostingIndex.Shard {
         if value == 0 { return isFull }
         if value != id { insert(key, id, beside: value) }
         return false
+    }
+
+    /// - key: a key that the shard has.
+    fileprivate mutating func insert(_ key: UInt64, more ids: UnsafeBufferPointer<UInt64>) {
+        let value = table[key]
+        if value >= PostingIndex.listMark { return lists[Int(value & ~PostingIndex.listMark)].insert(contentsOf: ids) }
+        var list = PostingList()
+        list.insert(value)
+        list.insert(contentsOf: ids)
+        // Two fields of one tuple may have the same key.
+        if list.count > 1 { table.set(key, add(list)) }
     }
 
     private mutating func insert(_ key: UInt64, _ id: UInt64, beside value: UInt64) {

@@ -13,7 +13,7 @@ struct PostingList: Sendable {
 
     /// Does nothing if the list has the id.
     mutating func insert(_ id: UInt64) {
-        guard id > (newestCount > 0 ? newest[newestCount - 1] : older.last ?? 0) else {
+        guard id > highest else {
             // This is rare: a held tuple has returned.
             settle()
             return older.insert(id)
@@ -22,6 +22,19 @@ struct PostingList: Sendable {
         newest[newestCount] = id
         newestCount += 1
     }
+
+    /// Inserts many ids, which is fast if they ascend, and are above all others.
+    mutating func insert(contentsOf ids: UnsafeBufferPointer<UInt64>) {
+        guard ids.count > newest.count, ids[0] > highest, (1..<ids.count).allSatisfy({ ids[$0 - 1] < ids[$0] }) else {
+            for id in ids { insert(id) }
+            return
+        }
+        settle()
+        older.append(contentsOf: ids)
+    }
+
+    /// 0 if the list is empty.
+    private var highest: UInt64 { newestCount > 0 ? newest[newestCount - 1] : older.last ?? 0 }
 
     private mutating func settle() {
         for place in 0..<newestCount { older.insert(newest[place]) }

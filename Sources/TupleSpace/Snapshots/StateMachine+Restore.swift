@@ -158,7 +158,7 @@ struct StateBuild {
 
     mutating func takeUnindexed() -> UnindexedTuples? {
         guard indexesApart, unindexed.count > 0 else { return nil }
-        var taken = UnindexedTuples()
+        var taken = UnindexedTuples(like: unindexed)
         swap(&taken, &unindexed)
         return taken
     }

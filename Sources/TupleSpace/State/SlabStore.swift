@@ -330,7 +330,10 @@ extension SlabStore {
         /// Call this when nothing more will be appended. It frees the unused capacity if that is worth copying the slab.
         mutating func seal() {
             let room = bytes.capacity - liveBytes + (entries.capacity - live) * MemoryLayout<Entry>.stride
-            if room > SlabStore.slabBytes / 8 { compact() }
+            guard room > SlabStore.slabBytes / 8 else { return }
+            guard live == entries.count, liveBytes == bytes.count else { return compact() }
+            entries = entries.withUnsafeBufferPointer { ContiguousArray($0) }
+            bytes = bytes.withUnsafeBufferPointer { ContiguousArray($0) }
         }
 
         mutating func compact() {

@@ -66,6 +66,14 @@ public struct UnindexedTuples: Sendable {
 
     var count: Int { tuples.count }
 
+    init() {}
+
+    /// Creates an empty batch with room for a little more than another one has.
+    init(like other: Self) {
+        tuples.reserveCapacity(other.tuples.count + other.tuples.count / 8)
+        keys.reserveCapacity(other.keys.count + other.keys.count / 8)
+    }
+
     /// Keeps the memory.
     mutating func removeAll() {
         tuples.removeAll(keepingCapacity: true)

@@ -1,0 +1,58 @@
+import ByteCoding
+import Testing
+
+@testable import TupleSpace
+
+@Suite("Filling a large index")
+struct GatheredPostingsTests {
+    private func ids(_ posting: PostingIndex.Posting, descending: Bool = false) -> [UInt64] {
+        var ids: [UInt64] = []
+        posting.forEach(descending: descending) {
+            ids.append($0)
+            return true
+        }
+        return ids
+    }
+
+    @Test("gives each key its ids, however many they are, and the index can be changed afterwards", arguments: 1...3)
+    func likeDictionary(seed: Int) {
+        var chance = SplitMix(seed: UInt64(seed))
+        var (gathered, index) = (GatheredPostings(), PostingIndex())
+        var plain: [UInt64: [UInt64]] = [:]
+        for id in 1...30_000 as ClosedRange<UInt64> {
+            // Keys with thousands of ids, with dozens, and with about one. Those of the last seed may come twice with an id.
+            for (first, count) in [(0, 3), (seed == 3 ? 0 : 3, 400), (seed == 3 ? 0 : 403, 40_000)] {
+                let key = UInt64(first + chance.below(count)) &* 0x9E37_79B9_7F4A_7C15
+                gathered.add(key, id)
+                if plain[key]?.last != id { plain[key, default: []].append(id) }
+            }
+            if id % 11_000 == 0 { gathered.move(to: &index) }
+        }
+        gathered.add(1, 7)
+        gathered.add(1, 7)
+        plain[1] = [7]
+        gathered.move(to: &index)
+        #expect(plain.allSatisfy { ids(index[$0]) == $1 && index.count($0) == $1.count })
+        for (key, all) in plain {
+            for id in all where id % 3 != 0 { index.remove(key, id) }
+            index.insert(key, 40_000)
+        }
+        #expect(
+            plain.allSatisfy { ids(index[$0], descending: true) == [40_000] + $1.filter { $0 % 3 == 0 }.reversed() })
+    }
+
+    @Test("reads numbers of every length, whatever follows them")
+    func numbers() {
+        var chance = SplitMix(seed: 1)
+        for round in 0..<2_000 {
+            let number = chance.next() >> UInt64(round % 64)
+            var writer = ByteWriter()
+            writer.writeVarint(number)
+            let length = writer.bytes.count
+            (writer.bytes + (0..<round % 11).map { _ in UInt8(truncatingIfNeeded: chance.next()) }).withUnsafeBytes {
+                var scan = ByteScan($0)
+                #expect(scan.varint() == number && scan.offset == length)
+            }
+        }
+    }
+}
