@@ -223,7 +223,7 @@ def restart(cluster: Cluster, posts: int) -> dict[str, float]:
         number += 1
         return doors[number % len(doors)].post(WRITE, {"tuple": ["restarted", number]})
 
-    cluster.wait(writes, "a write succeeds", 300, pause=0.002)
+    cluster.wait(writes, "a write succeeds", 300, pause=0.02)
     seconds = {"write": time.monotonic() - began}
     for name in NAMES:
         cluster.wait(partial(has_all, cluster, name, posts), f"server {name} has all posts", 300, pause=0.02)

@@ -96,6 +96,23 @@ struct IndexLoaderTests {
         for id in UInt64(100)..<300 { #expect(loaded.facts[id]?.fields == indexes.followed.facts[id]?.fields) }
     }
 
+    @Test("gives the same bookmarks as events do, and takes nothing else for one")
+    func bookmarks() throws {
+        var indexes = withPosts()
+        let facts: [[Value]] = [
+            Fact.bookmark(by: "ann", post: 12).fields, Fact.bookmark(by: "ann", post: 11).fields,
+            Fact.bookmark(by: "bob", post: 5).fields, Fact.dismissed(by: "ann", 13).fields,
+            [.string("bookmark"), .string("ann"), .int(-1)], [.string("bookmark"), .string("ann"), .int(14), .null],
+        ]
+        for (id, fields) in zip(UInt64(100)..., facts) { indexes.add(Tuple(fields), id, in: BlogSpaces.own) }
+        for state in [indexes.loader.finish(at: nil), indexes.followed] {
+            let ann = try #require(state.person("ann"))
+            #expect(ids(ann.bookmarks) == [100, 101])
+            #expect((10...14).filter { ann.bookmarked.contains($0) } == [11, 12])
+            #expect((100...105).map { state.facts[$0]?.fields } == facts.prefix(4) + [nil, nil])
+        }
+    }
+
     @Test("loses no mark if there are more than are gathered at a time")
     func many() throws {
         var (random, indexes) = (SeededGenerator(state: 1), withPosts())

@@ -114,7 +114,7 @@ struct FactTable: Sendable {
         switch fact {
         case .boost(_, let post, let author): boosts[id] = Mark(post: post, by: person, author: other(author))
         case .favourite(_, let post, let author): favourites[id] = Mark(post: post, by: person, author: other(author))
-        case .bookmark(_, let post): bookmarks[id] = Mark(post: post, by: person, author: person)
+        case .bookmark(_, let post): add(bookmark: id, of: post, by: person)
         case .reply(_, let post, let parent, let author):
             replies[id] = Reply(post: post, parent: parent, by: person, author: other(author))
         case .details(_, let post, let details):
@@ -132,6 +132,10 @@ struct FactTable: Sendable {
     mutating func add(_ kind: MarkTable.Kind, _ id: UInt64, on post: UInt64, by person: Int32, author: Int32) {
         let mark = Mark(post: post, by: person, author: author)
         if kind == .boost { boosts[id] = mark } else { favourites[id] = mark }
+    }
+
+    mutating func add(bookmark id: UInt64, of post: UInt64, by person: Int32) {
+        bookmarks[id] = Mark(post: post, by: person, author: person)
     }
 
     /// Adds the fact that a post answers another one.

@@ -42,10 +42,10 @@ struct FlatTable<Row: FlatRow>: Sendable {
     }
 
     /// The maximum number of rows in a chunk.
-    private static var chunkRows: Int { 512 }
+    private static var chunkRows: Int { 256 }
 
     /// The number of chunks at the end that are searched first.
-    private static var recentChunks: Int { 4 }
+    private static var recentChunks: Int { 8 }
 
     /// Sorted by key. No chunk is empty.
     private var chunks: ContiguousArray<Chunk> = []

@@ -28,6 +28,7 @@ struct IndexLoader {
             switch space {
             case BlogSpaces.posts: addPost(id.rawValue, fields)
             case BlogSpaces.relations: addFact(id.rawValue, fields)
+            case BlogSpaces.own: addBookmark(id.rawValue, fields)
             default: false
             }
         guard !isAdded, let tuple = fields.decoded else { return }
@@ -122,6 +123,19 @@ struct IndexLoader {
         if let reader = told, !isTold(reader, of: id, by: person) { told = nil }
         gathered.add(.init(id: id, post: post, by: person, told: told, isBoost: kind == .boost))
         if gathered.isFull { gathered.move(to: &state) }
+        return true
+    }
+
+    /// - Returns: false for other private facts.
+    private mutating func addBookmark(_ id: UInt64, _ fields: EncodedFields) -> Bool {
+        var rest = fields
+        guard fields.count == 3, rest.nextString()?.spells("bookmark") == true, let name = rest.nextString(),
+            let post = rest.nextInt().flatMap({ UInt64(exactly: $0) })
+        else { return false }
+        let person = person(name)
+        state.facts.add(bookmark: id, of: post, by: person)
+        state.people[Int(person)].bookmarks.insert(id)
+        state.people[Int(person)].bookmarked.insert(post)
         return true
     }
 
