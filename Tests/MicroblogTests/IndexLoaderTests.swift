@@ -96,7 +96,7 @@ struct IndexLoaderTests {
         for id in UInt64(100)..<300 { #expect(loaded.facts[id]?.fields == indexes.followed.facts[id]?.fields) }
     }
 
-    @Test("gives the same bookmarks as events do, and takes nothing else for one")
+    @Test("gives the same bookmarks as events do, and treats no other tuple as a bookmark")
     func bookmarks() throws {
         var indexes = withPosts()
         let facts: [[Value]] = [
@@ -105,11 +105,12 @@ struct IndexLoaderTests {
             [.string("bookmark"), .string("ann"), .int(-1)], [.string("bookmark"), .string("ann"), .int(14), .null],
         ]
         for (id, fields) in zip(UInt64(100)..., facts) { indexes.add(Tuple(fields), id, in: BlogSpaces.own) }
+        let expected: [[Value]?] = facts.prefix(4).map { $0 } + [nil, nil]
         for state in [indexes.loader.finish(at: nil), indexes.followed] {
             let ann = try #require(state.person("ann"))
             #expect(ids(ann.bookmarks) == [100, 101])
             #expect((10...14).filter { ann.bookmarked.contains($0) } == [11, 12])
-            #expect((100...105).map { state.facts[$0]?.fields } == facts.prefix(4) + [nil, nil])
+            #expect((100...105).map { state.facts[$0]?.fields } == expected)
         }
     }
 

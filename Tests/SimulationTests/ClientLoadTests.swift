@@ -5,7 +5,7 @@ import TupleSpace
 
 @Suite("The load of simulated clients")
 struct ClientLoadTests {
-    @Test("Without a majority, a client that gives up a take has at most one cancellation under way for each attempt")
+    @Test("A client that gives up a take waits for one round of cancellations before the next, and the take ends")
     func cancellations() throws {
         let cluster = SimulatedCluster.scripted(servers: 3)
         let client = cluster.addScriptedClient()
@@ -17,6 +17,10 @@ struct ClientLoadTests {
         cluster.run(milliseconds: 6_000)
         let attempts = try #require(client.operations.first { $0.id == number }).attempts
         #expect(attempts >= 10)
-        #expect((2...attempts).contains(client.operations.count))
+        #expect(client.operations.count == 2)
+        cluster.restart(0)
+        cluster.restart(1)
+        #expect(cluster.reply(to: number, of: client) != nil)
+        #expect(cluster.violationText == nil)
     }
 }

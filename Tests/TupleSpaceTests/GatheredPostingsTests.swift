@@ -20,7 +20,7 @@ struct GatheredPostingsTests {
         var (gathered, index) = (GatheredPostings(), PostingIndex())
         var plain: [UInt64: [UInt64]] = [:]
         for id in 1...30_000 as ClosedRange<UInt64> {
-            // Keys with thousands of ids, with dozens, and with about one. Those of the last seed may come twice with an id.
+            // Keys with thousands of ids, with dozens, and with about one. With seed 3, a key may get the same id twice.
             for (first, count) in [(0, 3), (seed == 3 ? 0 : 3, 400), (seed == 3 ? 0 : 403, 40_000)] {
                 let key = UInt64(first + chance.below(count)) &* 0x9E37_79B9_7F4A_7C15
                 gathered.add(key, id)

@@ -11,7 +11,7 @@ struct BatchPace: Sendable {
     /// While the disk is idle, a batch waits at most this long for more commands.
     private static let patienceNanoseconds: UInt64 = 1_000_000
 
-    /// From this number of commands in an entry on, their clients count as a group.
+    /// The clients of an entry with at least this many commands count as a group.
     private static let smallestGroup = 8.0
     /// A batch with this many commands waits for no group. Larger groups are faster if several entries are under way.
     private static let largestGroup = 128.0

@@ -46,7 +46,7 @@ struct ClientOperation {
         if case .command(.endSession) = kind { true } else { false }
     }
 
-    /// The number of the command that this operation cancels, if it does.
+    /// The number of the command that this operation cancels; nil for other operations.
     var cancelled: UInt64? {
         if case .command(.cancel(let sequence)) = kind { sequence } else { nil }
     }

@@ -72,7 +72,7 @@ struct ByteScan {
     }
 
     private mutating func longVarint() -> UInt64 {
-        // The ids of tuples have nine bytes, and are the usual numbers.
+        // Most long varints are tuple ids, which have nine bytes.
         if remaining >= 9 {
             var word = UInt64(littleEndian: bytes.loadUnaligned(fromByteOffset: offset, as: UInt64.self))
             let last = bytes[offset + 8]

@@ -15,7 +15,7 @@ struct GatheredPostings: Sendable {
     /// The number of entries in a block.
     private static let blockEntries = 256
 
-    /// Blocks of entries, each of one part. With an array for each part, adding an entry would wait for that array's header.
+    /// Blocks of entries. Each block belongs to one part. With an array for each part, adding an entry would wait for that array's header.
     private var entries: ContiguousArray<Entry> = []
     /// For each part, the places at which its blocks begin.
     private var blocks = ContiguousArray<ContiguousArray<Int>>(repeating: [], count: 1 << Int(commonBits))

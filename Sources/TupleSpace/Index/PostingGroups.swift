@@ -7,7 +7,7 @@ struct PostingGroups {
         var next = 0
     }
 
-    /// By key, the place in `groups` plus one.
+    /// Each key's place in `groups`, plus one.
     private var places = KeyTable()
     private var groups: ContiguousArray<Group> = []
     private var entries: ContiguousArray<(group: Int, id: UInt64)> = []

@@ -17,8 +17,8 @@ struct Verdicts {
         fields = Set(conditions.flatMap(\.fieldNumbers)).sorted()
     }
 
-    /// - Parameter machine: decides once for all tuples that have the same values in the relevant fields. A closure in its place may copy the whole
-    ///   machine for each tuple.
+    /// - Parameter machine: decides once for all tuples that have the same values in the relevant fields. Passing a closure instead could copy
+    ///   the whole machine for each tuple.
     mutating func allows(_ tuple: UnsafeRawBufferPointer, in machine: borrowing StateMachine) -> Bool {
         if permission.isEverything { return true }
         // The hash has a random seed for each process, so that nobody can construct a tuple whose hash equals that of another.

@@ -149,14 +149,14 @@ extension OpenFile {
         return bytes
     }
 
-    /// Reserves `length` bytes and fills them with zeros. It syncs piece by piece, so that it does not fill the journal or the device's queue, which
+    /// Reserves `length` bytes and fills them with zeros. It syncs after each MiB, so that it does not fill the journal or the device's queue, which
     /// would delay the log's own syncs.
     ///
     /// Blocks that are only reserved count as unwritten. The first write to each would also change metadata, and its sync would take a third longer.
     public func zeroFill(_ length: UInt64) throws(FileSystemError) {
         try allocate(length)
-        // Linux caches a large write in one large unit, and looks at all its blocks for each later write and sync. That took a fifth of their
-        // processor time.
+        // Write small pieces. Linux caches a large write as one unit, and looks at all its blocks for each later write. That cost the log's writes
+        // and syncs about a seventh of their processor time.
         let piece = 64 << 10
         let zeros = [UInt8](repeating: 0, count: Int(min(length, UInt64(piece))))
         var offset: UInt64 = 0
