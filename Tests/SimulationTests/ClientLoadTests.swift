@@ -23,4 +23,15 @@ struct ClientLoadTests {
         #expect(cluster.reply(to: number, of: client) != nil)
         #expect(cluster.violationText == nil)
     }
+
+    @Test("A client that floods the cluster fails the run")
+    func flood() {
+        let cluster = SimulatedCluster.scripted(servers: 1)
+        let client = cluster.addScriptedClient()
+        let count = Query.count(space: "jobs", template: Template([.any]))
+        for _ in 0..<5_000 { _ = cluster.begin(count, by: client) }
+        #expect(cluster.violationText == nil)
+        _ = cluster.begin(count, by: client)
+        #expect(cluster.violationText?.contains("clients do not flood the cluster") == true)
+    }
 }

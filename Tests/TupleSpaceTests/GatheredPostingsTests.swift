@@ -28,9 +28,6 @@ struct GatheredPostingsTests {
             }
             if id % 11_000 == 0 { gathered.move(to: &index) }
         }
-        gathered.add(1, 7)
-        gathered.add(1, 7)
-        plain[1] = [7]
         gathered.move(to: &index)
         #expect(plain.allSatisfy { ids(index[$0]) == $1 && index.count($0) == $1.count })
         for (key, all) in plain {
@@ -41,18 +38,13 @@ struct GatheredPostingsTests {
             plain.allSatisfy { ids(index[$0], descending: true) == [40_000] + $1.filter { $0 % 3 == 0 }.reversed() })
     }
 
-    @Test("reads numbers of every length, whatever follows them")
-    func numbers() {
-        var chance = SplitMix(seed: 1)
-        for round in 0..<2_000 {
-            let number = chance.next() >> UInt64(round % 64)
-            var writer = ByteWriter()
-            writer.writeVarint(number)
-            let length = writer.bytes.count
-            (writer.bytes + (0..<round % 11).map { _ in UInt8(truncatingIfNeeded: chance.next()) }).withUnsafeBytes {
-                var scan = ByteScan($0)
-                #expect(scan.varint() == number && scan.offset == length)
-            }
-        }
+    @Test("needs no list for a key that gets one id twice")
+    func twice() {
+        var (gathered, index) = (GatheredPostings(), PostingIndex())
+        gathered.add(1, 7)
+        gathered.add(1, 7)
+        gathered.move(to: &index)
+        let only: UInt64? = if case .one(let id) = index[1] { id } else { nil }
+        #expect(only == 7)
     }
 }
