@@ -15,7 +15,8 @@ enum TerminationSignal {
 
     private static let state = Mutex(State())
 
-    /// A signal handler may do little more than post a semaphore. A thread waits for it.
+    /// A signal handler may do little more than post a semaphore. A thread waits for it. Dispatch's signal sources are no alternative, because on
+    /// Linux they never restore the signal's usual effect.
     ///
     /// Proof for `nonisolated(unsafe)`: the pointer never changes and is never freed, and a POSIX semaphore may be used from any thread.
     nonisolated(unsafe) private static let semaphore: UnsafeMutablePointer<sem_t> = {

@@ -332,6 +332,7 @@ extension SlabStore {
             let room = bytes.capacity - liveBytes + (entries.capacity - live) * MemoryLayout<Entry>.stride
             guard room > SlabStore.slabBytes / 8 else { return }
             guard live == entries.count, liveBytes == bytes.count else { return compact() }
+            // Without garbage, two plain copies are much faster than one for each record.
             entries = entries.withUnsafeBufferPointer { ContiguousArray($0) }
             bytes = bytes.withUnsafeBufferPointer { ContiguousArray($0) }
         }
