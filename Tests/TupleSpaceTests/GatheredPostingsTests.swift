@@ -23,7 +23,7 @@ struct GatheredPostingsTests {
             // Keys with thousands of ids, with dozens, and with about one. With seed 3, a key may get the same id twice.
             for (first, count) in [(0, 3), (seed == 3 ? 0 : 3, 400), (seed == 3 ? 0 : 403, 40_000)] {
                 let key = UInt64(first + chance.below(count)) &* 0x9E37_79B9_7F4A_7C15
-                gathered.add(key, id)
+                gathered.add(key, id, for: &index)
                 if plain[key]?.last != id { plain[key, default: []].append(id) }
             }
             if id % 11_000 == 0 { gathered.move(to: &index) }
@@ -38,11 +38,25 @@ struct GatheredPostingsTests {
             plain.allSatisfy { ids(index[$0], descending: true) == [40_000] + $1.filter { $0 % 3 == 0 }.reversed() })
     }
 
+    @Test("moves a full part to the index, so that its memory is bounded, and loses nothing")
+    func fullPart() {
+        var (gathered, index) = (GatheredPostings(), PostingIndex())
+        // Keys 0 and 1 are in the first part, and the third key is in the second one.
+        for id in 1...100_000 as ClosedRange<UInt64> {
+            gathered.add(id % 2, id, for: &index)
+            if id % 1_000 == 0 { gathered.add(1 << 56, id, for: &index) }
+        }
+        #expect(index.count(0) + index.count(1) > 99_000 && index.count(1 << 56) < 100)
+        gathered.move(to: &index)
+        #expect(ids(index[1]) == Array(stride(from: 1, through: 100_000, by: 2)))
+        #expect(ids(index[1 << 56]) == Array(stride(from: 1_000, through: 100_000, by: 1_000)))
+    }
+
     @Test("needs no list for a key that gets one id twice")
     func twice() {
         var (gathered, index) = (GatheredPostings(), PostingIndex())
-        gathered.add(1, 7)
-        gathered.add(1, 7)
+        gathered.add(1, 7, for: &index)
+        gathered.add(1, 7, for: &index)
         gathered.move(to: &index)
         let only: UInt64? = if case .one(let id) = index[1] { id } else { nil }
         #expect(only == 7)

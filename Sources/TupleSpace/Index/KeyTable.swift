@@ -65,6 +65,12 @@ struct KeyTable: Sendable {
         slots[place] = Slot(key: key, value: value)
     }
 
+    /// Keeps the memory.
+    mutating func removeAll() {
+        slots.withUnsafeMutableBufferPointer { $0.update(repeating: Slot()) }
+        count = 0
+    }
+
     mutating func remove(_ key: UInt64) {
         guard count > 0 else { return }
         let removed = slots.withUnsafeMutableBufferPointer { slots -> Bool in

@@ -1,49 +1,56 @@
 /// Groups ids by their keys, with a counting sort. The ids of a key keep their order.
-struct PostingGroups {
-    private struct Group {
+struct PostingGroups: Sendable {
+    struct Entry: BitwiseCopyable, Sendable {
         var key: UInt64
-        var count = 0
-        /// The place in `sorted` for the group's next id.
-        var next = 0
+        var id: UInt64
     }
 
-    /// Each key's place in `groups`, plus one.
-    private var places = KeyTable()
-    private var groups: ContiguousArray<Group> = []
-    private var entries: ContiguousArray<(group: Int, id: UInt64)> = []
-    private var sorted: ContiguousArray<UInt64> = []
+    /// Each key's place in `keys`, plus one.
+    private var groups = KeyTable()
+    private var keys: ContiguousArray<UInt64> = []
 
-    @inline(__always)
-    mutating func add(_ key: UInt64, _ id: UInt64) {
-        var place = Int(places[key]) - 1
-        if place < 0 {
-            place = groups.count
-            groups.append(Group(key: key))
-            places.set(key, UInt64(groups.count))
-        }
-        groups[place].count += 1
-        entries.append((place, id))
-    }
-
-    /// Calls `visit` with each key and its ids, and removes them.
-    mutating func removeAll(_ visit: (UInt64, UnsafeBufferPointer<UInt64>) -> Void) {
-        var start = 0
-        for place in groups.indices {
-            groups[place].next = start
-            start += groups[place].count
-        }
-        sorted.append(contentsOf: repeatElement(0, count: max(0, start - sorted.count)))
-        for (group, id) in entries {
-            sorted[groups[group].next] = id
-            groups[group].next += 1
-        }
-        sorted.withUnsafeBufferPointer { ids in
-            for group in groups {
-                visit(group.key, UnsafeBufferPointer(rebasing: ids[group.next - group.count..<group.next]))
+    /// Inserts entries into an index. Each key gets all its ids at once.
+    /// - entries: their keys are overwritten.
+    mutating func move(_ entries: UnsafeMutableBufferPointer<Entry>, to index: inout PostingIndex) {
+        guard !entries.isEmpty else { return }
+        replaceKeysByGroups(in: entries)
+        withUnsafeTemporaryAllocation(of: Int.self, capacity: keys.count + 1) { places in
+            withUnsafeTemporaryAllocation(of: UInt64.self, capacity: entries.count) { ids in
+                Self.sort(entries, into: ids, places)
+                for (group, key) in keys.enumerated() {
+                    let start = group == 0 ? 0 : places[group - 1]
+                    index.insert(key, contentsOf: UnsafeBufferPointer(rebasing: ids[start..<places[group]]))
+                }
             }
         }
-        places = KeyTable(reserving: groups.count * 2)
-        groups.removeAll(keepingCapacity: true)
-        entries.removeAll(keepingCapacity: true)
+        groups.removeAll()
+        keys.removeAll(keepingCapacity: true)
+    }
+
+    private mutating func replaceKeysByGroups(in entries: UnsafeMutableBufferPointer<Entry>) {
+        for place in entries.indices {
+            let key = entries[place].key
+            var group = groups[key]
+            if group == 0 {
+                keys.append(key)
+                group = UInt64(keys.count)
+                groups.set(key, group)
+            }
+            entries[place].key = group - 1
+        }
+    }
+
+    /// - places: one more than there are groups. Afterwards, they say where each group ends in `ids`.
+    private static func sort(
+        _ entries: UnsafeMutableBufferPointer<Entry>, into ids: UnsafeMutableBufferPointer<UInt64>,
+        _ places: UnsafeMutableBufferPointer<Int>
+    ) {
+        places.initialize(repeating: 0)
+        for entry in entries { places[Int(entry.key) + 1] += 1 }
+        for group in 1..<places.count { places[group] += places[group - 1] }
+        for entry in entries {
+            ids.initializeElement(at: places[Int(entry.key)], to: entry.id)
+            places[Int(entry.key)] += 1
+        }
     }
 }

@@ -149,7 +149,8 @@ extension PostingIndex.Shard {
     fileprivate mutating func split() -> Self {
         let bit: UInt64 = 1 << (63 - depth)
         var (lower, upper) = (Self(depth: depth + 1), Self(depth: depth + 1))
-        (lower.table, upper.table) = (KeyTable(reserving: table.count), KeyTable(reserving: table.count / 2))
+        // A table of half the size would be full, and grow with the next keys.
+        (lower.table, upper.table) = (KeyTable(reserving: table.count), KeyTable(reserving: table.count))
         table.forEach { key, value in
             let isUpper = key & bit != 0
             var value = value

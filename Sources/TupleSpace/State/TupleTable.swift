@@ -21,13 +21,14 @@ struct TupleIndex: Sendable {
     /// Inserts many tuples. The keys of their fields are gathered: call `add` in the end.
     mutating func insert(_ batch: UnindexedTuples, gathering postings: inout GatheredPostings) {
         var start = 0
-        for tuple in batch.tuples {
+        var byShape = batch.tuples.map { tuple in
+            defer { start = tuple.end }
             // The last key is that of the shape.
-            for place in start..<tuple.end - 1 { postings.add(batch.keys[place], tuple.id) }
-            shapes.insert(Self.shape(tuple.space, tuple.end - start - 1), tuple.id)
-            start = tuple.end
+            for place in start..<tuple.end - 1 { postings.add(batch.keys[place], tuple.id, for: &fields) }
+            return PostingGroups.Entry(key: Self.shape(tuple.space, tuple.end - start - 1), id: tuple.id)
         }
-        if postings.isFull { add(&postings) }
+        var groups = PostingGroups()
+        byShape.withUnsafeMutableBufferPointer { groups.move($0, to: &shapes) }
     }
 
     mutating func add(_ postings: inout GatheredPostings) { postings.move(to: &fields) }
