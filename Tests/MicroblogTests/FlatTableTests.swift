@@ -32,10 +32,23 @@ struct FlatTableTests {
                 #expect(table.remove(key(number))?.value == model.removeValue(forKey: number))
             }
             guard step.isMultiple(of: 500) else { continue }
+            // The cursor is anywhere, also behind the last row.
+            let sought = UInt64.random(in: 0...highest + 100, using: &random)
+            #expect(table.seek(key(sought))?.value == model[sought])
             compare(table, model, key, &random, upTo: highest)
         }
         for number in model.keys.sorted() { #expect(table.remove(key(number))?.value == model[number]) }
         #expect(table.isEmpty && table.last == nil)
+    }
+
+    @Test("find each row and each gap, wherever the cursor is")
+    func cursor() {
+        var table = IDTable<UInt64>()
+        for id in UInt64(1)...6_000 { table[2 * id] = id }
+        for cursor in stride(from: UInt64(0), through: 12_600, by: 500) {
+            _ = table.seek(cursor)
+            #expect((0...12_002).allSatisfy { table[$0] == ($0 % 2 == 0 && (2...12_000).contains($0) ? $0 / 2 : nil) })
+        }
     }
 
     private func compare(

@@ -8,6 +8,21 @@ struct NotificationListTests {
         var from: Int32
     }
 
+    @Test("has the newest ones of a person, in whatever order they come", arguments: [false, true])
+    func limit(isReversed: Bool) {
+        var state = BlogIndex.State()
+        let person = state.number(of: "ann")
+        let ids = Array(1...UInt64(BlogLimits.notifications + 10))
+        func tell(_ id: UInt64) -> Bool {
+            state.tell(Int32(person), .init(id: id, kind: .favourite, from: 0, post: 1, pollEnd: nil))
+        }
+        for id in isReversed ? ids.reversed() : ids { _ = tell(2 * id) }
+        #expect(state.people[person].notifications.map(\.id) == ids.dropFirst(10).map { 2 * $0 })
+        // The oldest one has the id 22.
+        #expect(!tell(21) && tell(23))
+        #expect(state.people[person].notifications.prefix(2).map(\.id) == [23, 24])
+    }
+
     @Test("keeps the newest ones, in order, whatever comes and goes", arguments: UInt64(1)...4)
     func compared(seed: UInt64) {
         var (random, list, model) = (SeededGenerator(state: seed), NotificationList(), [Entry]())

@@ -13,10 +13,12 @@ extension BlogIndex.State {
     }
 
     /// Adds a notification of somebody who may have it.
-    /// - Returns: whether it is the first one from its tuple.
+    /// - Returns: whether it is the first one from its tuple; false also if it is too old to be kept.
     @discardableResult
     mutating func tell(_ person: Int32, _ item: NotificationList.Item) -> Bool {
-        guard let isFirst = people[Int(person)].notifications.insert(item) else { return false }
+        guard !people[Int(person)].notifications.has(BlogLimits.notifications, newerThan: item.id),
+            let isFirst = people[Int(person)].notifications.insert(item)
+        else { return false }
         if item.kind == .follow {
             people[Int(person)].notifications.shorten(.follow, to: BlogLimits.followNotifications)
         }

@@ -4,14 +4,7 @@ protocol FlatRow: BitwiseCopyable, Sendable {
     var key: Key { get }
 }
 
-protocol FlatKey: Comparable, BitwiseCopyable, Sendable {
-    /// The id with which the key begins. A higher key never has a lower one.
-    var id: UInt64 { get }
-}
-
-extension UInt64: FlatKey {
-    var id: UInt64 { self }
-}
+typealias FlatKey = Comparable & BitwiseCopyable & Sendable
 
 /// Rows in the order of their keys, side by side in memory. A `Dictionary` takes about twice the memory, and stalls whenever it grows.
 ///
@@ -44,12 +37,14 @@ struct FlatTable<Row: FlatRow>: Sendable {
     /// The maximum number of rows in a chunk.
     private static var chunkRows: Int { 256 }
 
-    /// The number of chunks at the end that are searched first.
-    private static var recentChunks: Int { 8 }
+    /// The number of chunks on each side of the cursor that are searched first.
+    private static var nearChunks: Int { 4 }
 
     /// Sorted by key. No chunk is empty.
     private var chunks: ContiguousArray<Chunk> = []
     private(set) var count = 0
+    /// The chunk of the last row that was set or sought. The next one is usually near it. Any value gives the same results.
+    private var cursor = 0
 
     var isEmpty: Bool { count == 0 }
     var last: Row? { chunks.last?.rows.last }
@@ -64,52 +59,51 @@ struct FlatTable<Row: FlatRow>: Sendable {
         // New tuples, which are not in the table yet, are looked up most often.
         guard let last = chunks.last?.last, !(last < key) else { return (chunks.count, 0) }
         let chunk = chunks.withUnsafeBufferPointer { chunks in
-            // Most other keys are those of recent posts.
-            let recent = chunks.count - Self.recentChunks
-            let first = recent > 0 && chunks[recent - 1].last < key ? recent : 0
-            return first + Self.search(chunks.count - first) { chunks[first + $0].last < key }
+            var high = min(cursor + Self.nearChunks, chunks.count)
+            var low = max(0, high - 2 * Self.nearChunks)
+            if low > 0, !(chunks[low - 1].last < key) {
+                (low, high) = (0, low)
+            } else if chunks[high - 1].last < key {
+                (low, high) = (high, chunks.count)
+            }
+            return low + Self.search(high - low) { chunks[low + $0].last < key }
         }
-        return (
-            chunk, chunks[chunk].rows.withUnsafeBufferPointer { Self.row(of: key, in: $0, upTo: chunks[chunk].last) }
-        )
+        let row = chunks[chunk].rows.withUnsafeBufferPointer { rows in Self.search(rows.count) { rows[$0].key < key } }
+        return (chunk, row)
     }
 
-    /// The first row at or above a key, which is not above the last one.
+    /// The first place that is not below what is sought.
     ///
-    /// Ids begin with the time, and people write about as much in one hour as in the next. So the search begins where the key should be. To divide the
-    /// chunk in halves would read more of it, and old chunks are not in the processor's caches.
-    @inline(__always)
-    private static func row(of key: Key, in rows: UnsafeBufferPointer<Row>, upTo last: Key) -> Int {
-        let first = rows[0].key.id
-        var (low, high, step) = (0, rows.count - 1, 8)
-        guard first < key.id, key.id < last.id else { return search(rows.count) { rows[$0].key < key } }
-        let guess = Int(Double(key.id - first) / Double(last.id - first) * Double(high))
-        if rows[guess].key < key {
-            low = guess + 1
-            while low + step < high, rows[low + step].key < key { (low, step) = (low + step + 1, step * 4) }
-            high = min(high, low + step)
-        } else {
-            high = guess
-            while high - step > low, !(rows[high - step].key < key) { (high, step) = (high - step, step * 4) }
-            low = max(low, high - step)
-        }
-        return low + search(high - low) { rows[low + $0].key < key }
-    }
-
-    /// The first place that is not below what is sought. Without branches, which the processor would guess wrong half of the time.
+    /// Each step counts which of three places are below it. A binary search would be compiled to branches, which the processor guesses wrong half of
+    /// the time. And the three places are read at once, which helps if they are not in the caches.
     @inline(__always)
     private static func search(_ count: Int, _ isBelow: (Int) -> Bool) -> Int {
+        @inline(__always)
+        func one(ifBelow place: Int) -> Int { isBelow(place) ? 1 : 0 }
+        // No place is above `count`, so nothing overflows.
         var (low, rest) = (0, count)
-        while rest > 1 {
-            let half = rest / 2
-            low += isBelow(low + half - 1) ? half : 0
-            rest -= half
+        while rest >= 4 {
+            let (quarter, before) = (rest >> 2, low &- 1)
+            let below =
+                one(ifBelow: before &+ quarter) &+ one(ifBelow: before &+ 2 &* quarter)
+                &+ one(ifBelow: before &+ 3 &* quarter)
+            low &+= below &* quarter
+            rest &-= 3 &* quarter
         }
-        return rest == 1 && isBelow(low) ? low + 1 : low
+        return (low..<low + rest).reduce(low) { $0 &+ one(ifBelow: $1) }
     }
 
-    subscript(key: Key) -> Row? {
+    subscript(key: Key) -> Row? { row(key, at: place(of: key)) }
+
+    /// Finds a row, and makes it faster to find the rows near it.
+    mutating func seek(_ key: Key) -> Row? {
         let place = place(of: key)
+        cursor = place.chunk
+        return row(key, at: place)
+    }
+
+    @inline(__always)
+    private func row(_ key: Key, at place: Place) -> Row? {
         guard place.chunk < chunks.count else { return nil }
         let row = chunks[place.chunk].rows[place.row]
         return row.key == key ? row : nil
@@ -172,6 +166,7 @@ struct FlatTable<Row: FlatRow>: Sendable {
     mutating func set(_ row: Row) -> Row? {
         let key = row.key
         var place = place(of: key)
+        cursor = place.chunk
         guard place.chunk < chunks.count else {
             append(row)
             return nil
@@ -266,6 +261,9 @@ struct IDTable<Value: BitwiseCopyable & Sendable>: Sendable {
         get { rows[id]?.value }
         set { if let newValue { rows.set(Row(key: id, value: newValue)) } else { rows.remove(id) } }
     }
+
+    /// See `FlatTable.seek`.
+    mutating func seek(_ id: UInt64) -> Value? { rows.seek(id)?.value }
 
     mutating func removeValue(forKey id: UInt64) -> Value? { rows.remove(id)?.value }
 

@@ -16,9 +16,11 @@ struct GatheredMarks {
     }
 
     /// How many marks are gathered at a time.
-    private static let limit = 1 << 17
+    private static let limit = 1 << 16
 
     private var marks: ContiguousArray<Mark> = []
+    /// The same marks by person. The array is kept, because the system would have to clear the memory of each new one.
+    private var sorted: ContiguousArray<Mark> = []
 
     var isFull: Bool { marks.count >= Self.limit }
 
@@ -26,14 +28,16 @@ struct GatheredMarks {
 
     /// Moves all marks to the lists of those who made them, and to the notifications of the posts' authors.
     mutating func move(to state: inout BlogIndex.State) {
-        for mark in sorted(among: state.people.count, by: { $0.by }) {
+        sort(among: state.people.count) { $0.by }
+        for mark in sorted {
             if mark.isBoost {
                 state.people[Int(mark.by)].boosts.insert(mark.id)
             } else {
                 state.people[Int(mark.by)].favourites.insert(mark.id)
             }
         }
-        for mark in sorted(among: state.people.count, by: { $0.told }) {
+        sort(among: state.people.count) { $0.told }
+        for mark in sorted {
             guard let told = mark.told else { continue }
             state.tell(
                 told,
@@ -44,18 +48,19 @@ struct GatheredMarks {
         marks.removeAll(keepingCapacity: true)
     }
 
-    /// A counting sort, which keeps the order of each person's marks. Marks without a person come first.
+    /// Fills `sorted` by a counting sort, which keeps the order of each person's marks. Marks without a person come first.
     /// - person: not a key path, which Swift would look up for each mark.
-    private func sorted(among people: Int, by person: (Mark) -> Int32?) -> ContiguousArray<Mark> {
+    private mutating func sort(among people: Int, by person: (Mark) -> Int32?) {
         var starts = ContiguousArray<Int>(repeating: 0, count: people + 2)
         for mark in marks { starts[Int(person(mark) ?? -1) + 2] += 1 }
         for place in 1..<starts.count { starts[place] += starts[place - 1] }
-        var sorted = marks
-        for mark in marks {
-            let place = Int(person(mark) ?? -1) + 1
-            sorted[starts[place]] = mark
-            starts[place] += 1
+        if sorted.count != marks.count { sorted = marks }
+        sorted.withUnsafeMutableBufferPointer { [marks] sorted in
+            for mark in marks {
+                let place = Int(person(mark) ?? -1) + 1
+                sorted[starts[place]] = mark
+                starts[place] += 1
+            }
         }
-        return sorted
     }
 }

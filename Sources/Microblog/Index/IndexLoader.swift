@@ -119,7 +119,7 @@ struct IndexLoader {
         let person = person(name)
         state.facts.add(kind, id, on: post, by: person, author: author)
         state.marks.set(kind, id, by: person, on: post, isThere: true)
-        var told = state.posts[post]?.author
+        var told = state.posts.seek(post)?.author
         if let reader = told, !isTold(reader, of: id, by: person) { told = nil }
         gathered.add(.init(id: id, post: post, by: person, told: told, isBoost: kind == .boost))
         if gathered.isFull { gathered.move(to: &state) }
@@ -151,7 +151,7 @@ struct IndexLoader {
         var rest = rest
         guard let parent = rest.nextInt().flatMap({ UInt64(exactly: $0) }),
             let author = rest.nextString().flatMap({ knownPerson($0) }), let person = knownPerson(name),
-            state.posts[post]?.author == person, state.limited.visibility(of: post) == nil,
+            state.posts.seek(post)?.author == person, state.limited.visibility(of: post) == nil,
             state.marks.value(of: .parent, by: person, on: post) == nil
         else { return false }
         state.facts.add(reply: id, in: post, by: person, to: parent, author: author)

@@ -60,6 +60,10 @@ struct NotificationList: RandomAccessCollection, Sendable {
         return low - removed
     }
 
+    /// Whether at least this many notifications have higher ids.
+    /// - number: above 0.
+    func has(_ number: Int, newerThan id: UInt64) -> Bool { count >= number && rows[rows.count - number].id.value > id }
+
     func hasMention(_ id: UInt64) -> Bool {
         let place = place(of: id)
         return place < count && self[place].id == id && self[place].kind == .mention

@@ -17,6 +17,9 @@ struct PostTable: Sendable {
         set { places[id] = newValue }
     }
 
+    /// Finds a post, and makes it faster to find the posts of the same time.
+    mutating func seek(_ id: UInt64) -> Place? { places.seek(id) }
+
     /// All ids, in ascending order.
     var ids: [UInt64] {
         var ids: [UInt64] = []
