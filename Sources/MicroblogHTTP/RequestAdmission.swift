@@ -21,7 +21,7 @@ package struct RequestAdmission: Sendable {
         // Pages accept cookies, which some browsers also send with the forms of other sites. Check this first, so that such forms do not use up the
         // person's limit.
         if !context.options.isForPrograms, context.request.method == .post { try OriginCheck.check(context) }
-        let network = context.origin.network
+        var network: String { context.origin.network }
         switch context.options.counting {
         case .byToken:
             let caller = try await program(context)

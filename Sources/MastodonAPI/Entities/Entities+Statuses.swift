@@ -18,8 +18,9 @@ extension Entities {
             let common = common(source)
             return (source.view.map { common.adding(marks($0)).adding(Self.plain) } ?? common).writtenMembers
         }
-        let more = source.view == nil ? marks(.init(post)).adding(special(status, isQuoted: isQuoted)) : [:]
-        return JSON.object([.init(written: written), .init("account", account(status.account))]).adding(more)
+        let entity = JSON.object([.init(written: written), .init("account", account(status.account))])
+        guard source.view == nil else { return entity }
+        return entity.adding(marks(.init(post))).adding(special(status, isQuoted: isQuoted))
     }
 
     /// The part of a post's entity that is the same for everybody who can read the post.

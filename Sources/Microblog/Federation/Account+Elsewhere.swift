@@ -9,12 +9,7 @@ struct Elsewhere: Equatable, Sendable {
     var header: String?
 }
 
-/// A box is small. Most people are here, and lists copy their accounts often.
-indirect enum ElsewhereBox: Equatable, Sendable { case elsewhere(Elsewhere) }
-
 extension Account {
-    private var elsewhere: Elsewhere? { if case .elsewhere(let elsewhere)? = box { elsewhere } else { nil } }
-
     /// The person's data if they have their account on another server.
     package var remote: RemotePerson? { elsewhere?.person }
 
@@ -32,7 +27,7 @@ extension Account {
     mutating func hideRemotePictures() {
         guard var elsewhere else { return }
         (elsewhere.avatar, elsewhere.header) = (nil, nil)
-        box = .elsewhere(elsewhere)
+        self.elsewhere = elsewhere
     }
 
     /// The user name without the host.
@@ -56,7 +51,7 @@ extension Account {
             guard let url, let secret, url.hasPrefix("https://") else { return nil }
             return ProxiedPicture.path(of: url, secret: secret)
         }
-        box = .elsewhere(Elsewhere(person: person, avatar: path(person.avatar), header: path(person.header)))
+        elsewhere = Elsewhere(person: person, avatar: path(person.avatar), header: path(person.header))
     }
 
     /// The number of characters of a display name that are shown. Other servers allow longer ones than we do.

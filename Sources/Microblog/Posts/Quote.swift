@@ -27,19 +27,11 @@ package struct Quote: Equatable, Sendable {
     package var post: TupleID
     /// The author of the quoted post, or an empty name if the post is gone.
     package var author: AccountName
-
-    private indirect enum Box: Equatable, Sendable { case status(Status) }
-    /// A box is small. Most posts quote nothing, and lists copy them often.
-    private var box: Box?
+    /// Nil if the reader may not see the quoted post, and if the post that quotes it is a quoted post itself.
+    @Boxed package var status: Status?
 
     package init(_ state: State, _ post: TupleID, by author: AccountName) {
         (self.state, self.post, self.author) = (state, post, author)
-    }
-
-    /// Nil if the reader may not see the quoted post, and if the post that quotes it is a quoted post itself.
-    package var status: Status? {
-        get { if case .status(let status)? = box { status } else { nil } }
-        set { box = newValue.map(Box.status) }
     }
 
     /// Whether the reader may read the quoted post.

@@ -40,18 +40,18 @@ package struct PostContent: Equatable, Sendable {
     package var message: String
     package var visibility = Visibility.public
     package var details = PostDetails()
-    package var poll: PollResults?
+    @Boxed package var poll: PollResults?
     /// Nil unless a person on another server wrote the post.
-    package var remote: RemoteOrigin?
+    @Boxed package var remote: RemoteOrigin?
     /// When the post was written, in milliseconds since 1970, if that differs much from the time in its id; nil for posts from here.
     package var written: UInt64?
     /// The images, with addresses that the reader can open.
     package var pictures: [ShownPicture] = []
     /// The preview of the post's first link.
-    package var card: PreviewCard?
+    @Boxed package var card: PreviewCard?
     /// Whether that preview may come within seconds.
     package var awaitsCard = false
-    package var parent: Parent?
+    @Boxed package var parent: Parent?
     /// Whether the answered post is gone, or hidden from the reader.
     package var isParentGone = false
     /// The id of the last edit, which tells its time.
@@ -61,7 +61,7 @@ package struct PostContent: Equatable, Sendable {
     package var favourites = 0
     package var quotes = 0
     /// The quoted post.
-    package var quote: Quote?
+    @Boxed package var quote: Quote?
     /// The people whom the message mentions. A mention of nobody is left out.
     package var mentioned: [Account] = []
     // These depend on the reader.

@@ -41,15 +41,17 @@ public struct TokenDigest: Hashable, Comparable, Sendable, CustomStringConvertib
     }
 
     /// Returns nil unless there are 32 bytes.
-    public init?(sha256 bytes: some Sequence<UInt8>) {
-        var digits: [UInt8] = []
-        digits.reserveCapacity(64)
-        for byte in bytes {
-            digits.append(Self.digit(byte >> 4))
-            digits.append(Self.digit(byte & 15))
+    public init?(sha256 bytes: some Sequence<UInt8>) { self.init(hash: Array(bytes)) }
+
+    /// Not generic, because every request needs a digest, and other modules cannot specialize this code.
+    private init?(hash bytes: [UInt8]) {
+        guard bytes.count == 32 else { return nil }
+        text = String(unsafeUninitializedCapacity: 64) { digits in
+            for (place, byte) in bytes.enumerated() {
+                (digits[2 * place], digits[2 * place + 1]) = (Self.digit(byte >> 4), Self.digit(byte & 15))
+            }
+            return 64
         }
-        guard digits.count == 64 else { return nil }
-        text = String(decoding: digits, as: UTF8.self)
     }
 
     private static func digit(_ half: UInt8) -> UInt8 {
