@@ -21,16 +21,17 @@ package struct RequestAdmission: Sendable {
         // Pages accept cookies, which some browsers also send with the forms of other sites. Check this first, so that such forms do not use up the
         // person's limit.
         if !context.options.isForPrograms, context.request.method == .post { try OriginCheck.check(context) }
-        var network: String { context.origin.network }
         switch context.options.counting {
         case .byToken:
             let caller = try await program(context)
             try await checkOtherSite(context)
             return caller
         case .byAccount: return try await application(context)
-        case .byAddress: return Caller(name: network, allowance: try limits.count(.any, of: network))
+        case .byAddress:
+            let network = context.origin.network
+            return Caller(name: network, allowance: try limits.count(.any, of: network))
         case .forms: return try await page(context)
-        case .nothing: return Caller(name: network)
+        case .nothing: return Caller(name: context.origin.network)
         }
     }
 

@@ -2,7 +2,7 @@ extension JSON {
     /// The JSON text in UTF-8, without superfluous space. Reading it gives the same value again, bit for bit.
     package var bytes: [UInt8] {
         var bytes: [UInt8] = []
-        bytes.reserveCapacity(writtenCount * 3 / 2 + 512)
+        bytes.reserveCapacity(writtenCount * 3 / 2)
         write(into: &bytes)
         return bytes
     }

@@ -38,7 +38,7 @@ struct GatheredPostingsTests {
             plain.allSatisfy { ids(index[$0], descending: true) == [40_000] + $1.filter { $0 % 3 == 0 }.reversed() })
     }
 
-    @Test("moves a full part to the index, so that its memory is bounded, and loses nothing")
+    @Test("moves a full part to the index, keeps the other parts, and loses nothing")
     func fullPart() {
         var (gathered, index) = (GatheredPostings(), PostingIndex())
         // Keys 0 and 1 are in the first part, and the third key is in the second one.

@@ -13,7 +13,7 @@ extension BlogIndex.State {
     }
 
     /// Adds a notification of somebody who may have it.
-    /// - Returns: whether it is the first one from its tuple; false also if it is too old to be kept.
+    /// - Returns: whether it is the first one from its tuple. False if the list is full of newer notifications.
     @discardableResult
     mutating func tell(_ person: Int32, _ item: NotificationList.Item) -> Bool {
         guard !people[Int(person)].notifications.has(BlogLimits.notifications, newerThan: item.id),

@@ -43,7 +43,7 @@ struct FlatTable<Row: FlatRow>: Sendable {
     /// Sorted by key. No chunk is empty.
     private var chunks: ContiguousArray<Chunk> = []
     private(set) var count = 0
-    /// The chunk of the last row that was set or sought. The next one is usually near it. Any value gives the same results.
+    /// The chunk of the last row that was set or sought. The next row is usually near it. Any value gives the same results.
     private var cursor = 0
 
     var isEmpty: Bool { count == 0 }
@@ -72,9 +72,9 @@ struct FlatTable<Row: FlatRow>: Sendable {
         return (chunk, row)
     }
 
-    /// The first place that is not below what is sought.
+    /// The first index for which `isBelow` is false; `count` if there is none.
     ///
-    /// Each step counts which of three places are below it. A binary search would be compiled to branches, which the processor guesses wrong half of
+    /// Each step tests three places, and counts the results. A binary search would be compiled to branches, which the processor guesses wrong half of
     /// the time. And the three places are read at once, which helps if they are not in the caches.
     @inline(__always)
     private static func search(_ count: Int, _ isBelow: (Int) -> Bool) -> Int {

@@ -7,9 +7,10 @@ struct GatheredPostings: Sendable {
 
     /// The number of upper bits that the keys of a part have in common.
     private static let commonBits: UInt64 = 8
-    /// The parts grow by this factor, once the index has as many entries as they will hold. So a small index needs little memory.
+    /// The parts grow by this factor, but never hold more entries than the index has. So a small index needs little memory.
     private static let growth = 6
-    /// Parts grow until they have room for this many entries, 40 MiB in total. It is no power of two, so that the parts use different lines of the caches.
+    /// The maximum number of entries in a part. All parts then take 40 MiB. The number is not a power of two, so that the parts use different lines
+    /// of the caches.
     private static let largestRoom = 10_368
 
     /// The number of entries that a part has room for.
@@ -39,7 +40,7 @@ struct GatheredPostings: Sendable {
     private mutating func makeRoom(in part: Int, _ index: inout PostingIndex) {
         guard room < Self.largestRoom, moved >= entries.count * Self.growth else { return move(part, to: &index) }
         move(to: &index)
-        room = max(8, room * Self.growth)
+        room = min(max(8, room * Self.growth), Self.largestRoom)
         entries = ContiguousArray(repeating: Entry(key: 0, id: 0), count: counts.count * room)
     }
 

@@ -65,7 +65,7 @@ struct KeyTable: Sendable {
         slots[place] = Slot(key: key, value: value)
     }
 
-    /// Keeps the memory.
+    /// Removes all keys, and keeps the memory.
     mutating func removeAll() {
         slots.withUnsafeMutableBufferPointer { $0.update(repeating: Slot()) }
         count = 0

@@ -6,7 +6,7 @@ struct PostingGroups: Sendable {
     }
 
     /// Each key's place in `keys`, plus one.
-    private var groups = KeyTable()
+    private var numbers = KeyTable()
     private var keys: ContiguousArray<UInt64> = []
 
     /// Inserts entries into an index. Each key gets all its ids at once.
@@ -23,24 +23,24 @@ struct PostingGroups: Sendable {
                 }
             }
         }
-        groups.removeAll()
+        numbers.removeAll()
         keys.removeAll(keepingCapacity: true)
     }
 
     private mutating func replaceKeysByGroups(in entries: UnsafeMutableBufferPointer<Entry>) {
         for place in entries.indices {
             let key = entries[place].key
-            var group = groups[key]
+            var group = numbers[key]
             if group == 0 {
                 keys.append(key)
                 group = UInt64(keys.count)
-                groups.set(key, group)
+                numbers.set(key, group)
             }
             entries[place].key = group - 1
         }
     }
 
-    /// - places: one more than there are groups. Afterwards, they say where each group ends in `ids`.
+    /// - places: has one element for each group, and one more. It receives the end of each group in `ids`.
     private static func sort(
         _ entries: UnsafeMutableBufferPointer<Entry>, into ids: UnsafeMutableBufferPointer<UInt64>,
         _ places: UnsafeMutableBufferPointer<Int>
