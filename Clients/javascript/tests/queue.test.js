@@ -104,7 +104,10 @@ for (const size of [6, 600_000]) {
             const worker = program(name, `await queue.work(() => process.kill(process.pid, "SIGKILL"), { attempts: 2 });`);
             assert.deepEqual(await worker.ended, [null, "SIGKILL"]);
         }
-        assert.equal(await queue.work(() => assert.fail("it would kill this one, too"), { attempts: 2, timeout: 1.5 }), 0);
+        // The job comes back when the dead worker's session ends, which takes a second or more.
+        for (const end = Date.now() + 30_000; Date.now() < end && (await queue.failed()).length === 0; ) {
+            assert.equal(await queue.work(() => assert.fail("it would kill this one, too"), { attempts: 2, timeout: 0.5 }), 0);
+        }
         assert.deepEqual((await queue.failed()).map(({ error }) => error), ["its worker died"]);
         assert.equal(await traces(name), 0);
     });
