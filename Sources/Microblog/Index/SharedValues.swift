@@ -2,11 +2,9 @@ import TupleSpace
 
 /// Values that many posts have in common, each stored once under a number.
 struct SharedValues<Value: Hashable & Sendable>: Sendable {
-    private indirect enum Box: Sendable { case value(Value) }
-
     private struct Entry: Sendable {
         /// Nil for a free number.
-        var box: Box?
+        @Boxed var value: Value?
         /// How often the value was added.
         var uses = 0
     }
@@ -23,7 +21,7 @@ struct SharedValues<Value: Hashable & Sendable>: Sendable {
             return known
         }
         let number = free.popLast() ?? Int32(entries.count)
-        let entry = Entry(box: .value(value), uses: 1)
+        let entry = Entry(value: value, uses: 1)
         if Int(number) < entries.count { entries[Int(number)] = entry } else { entries.append(entry) }
         if isCommon { numbers[value] = number }
         return number
@@ -32,10 +30,7 @@ struct SharedValues<Value: Hashable & Sendable>: Sendable {
     /// Adds a value once more.
     mutating func use(_ number: Int32) { entries[Int(number)].uses += 1 }
 
-    subscript(number: Int32) -> Value? {
-        guard case .value(let value)? = entries[Int(number)].box else { return nil }
-        return value
-    }
+    subscript(number: Int32) -> Value? { entries[Int(number)].value }
 
     mutating func remove(_ number: Int32) {
         entries[Int(number)].uses -= 1

@@ -1,6 +1,6 @@
 import TupleSpace
 
-/// Who may quote a post, besides its author.
+/// The people who may quote a post, besides its author.
 package enum QuotePolicy: String, Sendable, CaseIterable {
     case everybody = "public"
     case followers, nobody

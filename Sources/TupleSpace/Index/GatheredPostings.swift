@@ -1,13 +1,13 @@
 /// Keys and ids on their way into a large index.
 ///
-/// Such an index does not fit into the processor's caches, and each insertion would wait for memory. So the entries are gathered by the upper bits
+/// A large index does not fit into the processor's caches, and each insertion would wait for memory. So the entries are gathered by the upper bits
 /// of their keys. When one of these parts is full, it moves to the index, where it touches only a few shards.
 struct GatheredPostings: Sendable {
     typealias Entry = PostingGroups.Entry
 
     /// The number of upper bits that the keys of a part have in common.
     private static let commonBits: UInt64 = 8
-    /// The parts grow by this factor, but never hold more entries than the index has. So a small index needs little memory.
+    /// The parts grow by this factor once the index has enough entries to fill them. So a small index needs little memory.
     private static let growth = 6
     /// The maximum number of entries in a part. All parts then take 40 MiB. The number is not a power of two, so that the parts use different lines
     /// of the caches.

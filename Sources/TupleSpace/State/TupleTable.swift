@@ -21,11 +21,13 @@ struct TupleIndex: Sendable {
     /// Inserts many tuples. The keys of their fields are gathered: call `add` in the end.
     mutating func insert(_ batch: UnindexedTuples, gathering postings: inout GatheredPostings) {
         var start = 0
-        var byShape = batch.tuples.map { tuple in
-            defer { start = tuple.end }
+        var byShape: [PostingGroups.Entry] = []
+        byShape.reserveCapacity(batch.count)
+        for tuple in batch.tuples {
             // The last key is that of the shape.
             for place in start..<tuple.end - 1 { postings.add(batch.keys[place], tuple.id, for: &fields) }
-            return PostingGroups.Entry(key: Self.shape(tuple.space, tuple.end - start - 1), id: tuple.id)
+            byShape.append(.init(key: Self.shape(tuple.space, tuple.end - start - 1), id: tuple.id))
+            start = tuple.end
         }
         var groups = PostingGroups()
         byShape.withUnsafeMutableBufferPointer { groups.move($0, to: &shapes) }
