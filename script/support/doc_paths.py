@@ -13,7 +13,7 @@ SWIFT = re.compile(r"`([\w+]+\.swift)`")
 FUNCTION = re.compile(r"`(?:\w+\.)?(\w+)\(\)`")
 SOURCES = {".swift", ".py", ".h", ".c", ".go", ".json", ".yaml", ".service", ""}
 # These stay as the releases said them.
-RECORDED = ("Tests/Compatibility/dc5fc9c/", "Tests/Compatibility/aa2d04d7/", "Tests/Compatibility/data/")
+RECORDED = ("Tests/Compatibility/dc5fc9c/", "Tests/Compatibility/aa2d04d7/", "Tests/Compatibility/fd16677a/", "Tests/Compatibility/data/")
 
 
 def is_there(path: str) -> bool:

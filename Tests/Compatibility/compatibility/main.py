@@ -6,7 +6,21 @@ import sys
 import tempfile
 from pathlib import Path
 
-from . import commands, first_clients, help, library, metrics, packages, recorded, routes, settings, shared_queue, stored, upgrade
+from . import (
+    commands,
+    first_clients,
+    help,
+    library,
+    metrics,
+    packages,
+    recorded,
+    routes,
+    settings,
+    shared_queue,
+    stored,
+    unfinished,
+    upgrade,
+)
 from .cluster import Failed, Program
 from .ordered import Ordered
 from .runner import Check, Runner
@@ -38,8 +52,13 @@ def program_in(folder, path, name="home"):
 def data_checks(path):
     """Of every set of stored data."""
     for file in sorted((recorded.HERE / "data").glob("*.json")):
-        sentence = f"What the cluster {file.stem} stored is there, whole, and is told as it was"
-        yield Check(sentence, f"data/{file.name}", lambda folder, name=file.stem: stored.check(name, program_in(folder, path), folder))
+        if file.stem.endswith(unfinished.SETS):
+            check, sentence = unfinished.check, f"The work that the cluster {file.stem} left is there, and is done once"
+        else:
+            check, sentence = stored.check, f"What the cluster {file.stem} stored is there, whole, and is told as it was"
+        yield Check(
+            sentence, f"data/{file.name}", lambda folder, name=file.stem, check=check: check(name, program_in(folder, path), folder)
+        )
 
 
 def surface_checks(path, release):
@@ -117,7 +136,9 @@ def upgrade_check(path, old):
 def record():
     """Makes the recordings of a release."""
     parts = {
-        f"data/{kind}": lambda release, program, folder, kind=kind: stored.record(release, kind, program, folder) for kind in stored.SETS
+        f"data/{kind}": lambda release, program, folder, kind=kind, module=module: module.record(release, kind, program, folder)
+        for module in (stored, unfinished)
+        for kind in module.SETS
     }
     parts |= {name: make for name, (_, make, _) in SURFACE.items()}
     parser = argparse.ArgumentParser(prog="record", description="Records what a released program stores, takes and says.")

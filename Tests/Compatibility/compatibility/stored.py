@@ -94,23 +94,33 @@ def formerly(value):
 
 def check(name, program, folder):
     """Starts the program on a copy of a set, and yields what it answers otherwise than the set's own program did."""
-    known, ordered = recorded.read(f"data/{name}.json"), Ordered.read()
     recorded.unpack(f"data/{name}.tar.xz", folder)
     with Cluster(folder, program) as cluster:
-        for server in cluster.names:
-            program.must("operator", "log", "verify", cluster.folder / server)
-        cluster.start()
-        cluster.wait()
-        for number, question in enumerate(known["questions"]):
-            settled = time.monotonic() + SETTLING
-            while True:
-                now = answer(cluster, question, known["keys"], number)
-                found = list(differences(told(name, question["answer"]), told(name, now), question["name"]))
-                if all(ordered.has(f"data/{name}.json", difference) for difference in found) or time.monotonic() > settled:
-                    break
-                time.sleep(0.2)
-            yield from found
-        yield from differences([], cluster.damage(), "what servers found damaged")
+        reopen(cluster)
+        yield from check_answers(name, cluster)
+
+
+def reopen(cluster, options=()):
+    """Verifies the logs of an unpacked set, and starts its servers."""
+    for server in cluster.names:
+        cluster.program.must("operator", "log", "verify", cluster.folder / server)
+    cluster.start(options=options)
+    cluster.wait()
+
+
+def check_answers(name, cluster):
+    """Yields the answers that differ from the recorded ones, and damaged files."""
+    known, ordered = recorded.read(f"data/{name}.json"), Ordered.read()
+    for number, question in enumerate(known["questions"]):
+        settled = time.monotonic() + SETTLING
+        while True:
+            now = answer(cluster, question, known["keys"], number)
+            found = list(differences(told(name, question["answer"]), told(name, now), question["name"]))
+            if all(ordered.has(f"data/{name}.json", difference) for difference in found) or time.monotonic() > settled:
+                break
+            time.sleep(0.2)
+        yield from found
+    yield from differences([], cluster.damage(), "what servers found damaged")
 
 
 # Recording
@@ -126,9 +136,12 @@ def record(release, kind, program, folder):
         else:
             cluster.kill()
     recorded.write(f"data/{release}-{kind}.json", {"keys": keys, "questions": questions})
-    # Not what belongs to the program itself.
-    parts = (part.name for part in sorted(folder.iterdir()) if part.name != "home")
-    recorded.pack(f"data/{release}-{kind}.tar.xz", folder, parts)
+    pack(f"{release}-{kind}", folder)
+
+
+def pack(name, folder):
+    """Packs a cluster's folder without the program's home."""
+    recorded.pack(f"data/{name}.tar.xz", folder, (part.name for part in sorted(folder.iterdir()) if part.name != "home"))
 
 
 def filled(cluster):
@@ -137,13 +150,18 @@ def filled(cluster):
     cluster.wait()
     filling = Filling(cluster)
     filling.all(between=lambda: [server.send_signal(signal.SIGUSR1) for server in cluster.processes.values()])
+    return answered(filling), filling.keys
+
+
+def answered(filling):
+    """The questions of a filling, each with the cluster's answer."""
     # Timelines and counts follow the posts within a moment.
     time.sleep(1)
     # Those that write are asked first now and last later: so all others find what these have written.
     questions = sorted(filling.questions, key=lambda question: "changes" in question)
     for number, question in reversed(list(enumerate(questions))):
-        question["answer"] = without_sentence(answer(cluster, question, filling.keys, number))
-    return questions, filling.keys
+        question["answer"] = without_sentence(answer(filling.cluster, question, filling.keys, number))
+    return questions
 
 
 def without_sentence(found):
