@@ -1,22 +1,25 @@
 """The client, for `asyncio`."""
 
 import os
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from typing import Literal, Self
 
-from .cluster import Cluster, Server
+from .cluster import Cluster
 from .counter import Counter
 from .errors import ConfigurationError
 from .heartbeat import Heartbeat
 from .limiter import Limiter
 from .lock import Lock
+from .names import Name
 from .operations import Done, Transaction
 from .queue import Queue
+from .server import Contact, Server
 from .sessions import Sessions
 from .settings import Settings, find
 from .space import Space
 from .steps import Alternative
-from .web import WebServer
+from .web import web_server
 
 Transport = Literal["http", "zeromq"]
 
@@ -109,28 +112,38 @@ def connect(
 
 def make_client(settings: Settings, transport: Transport, session_timeout: float) -> Client:
     """A client of the cluster in the settings."""
-    make = {"http": web_servers, "zeromq": native_servers}.get(transport)
-    if make is None:
+    if transport not in ("http", "zeromq"):
         raise ConfigurationError(f"transport is 'http' or 'zeromq', and not {transport!r}")
+    make = web_servers(settings) if transport == "http" else native_servers(settings)
+    contacts = map(Contact, settings.http()) if transport == "http" else map(Contact._make, settings.native())
+    cluster = Cluster([*map(make, contacts)], settings.token, settings.patience)
     heartbeat = Heartbeat({"settings": settings.json(), "transport": transport, "seconds": session_timeout})
-    return Client(Cluster(make(settings), settings.token, settings.patience), session_timeout, heartbeat)
+
+    def learned(contacts: Sequence[Contact]) -> None:
+        cluster.add([*map(make, contacts)])
+        heartbeat.introduce(contacts)
+
+    cluster.learned = learned
+    return Client(cluster, session_timeout, heartbeat)
 
 
-def web_servers(settings: Settings) -> list[Server]:
-    """All that are known, over HTTP."""
+def web_servers(settings: Settings) -> Callable[[Contact], Server | Name]:
+    """A function that makes servers for HTTP."""
+
+    def make(contact: Contact) -> Server | Name:
+        try:
+            return web_server(contact.address, settings.token)
+        except ValueError as error:
+            raise ConfigurationError(str(error)) from None
+
+    return make
+
+
+def native_servers(settings: Settings) -> Callable[[Contact], Server | Name]:
+    """A function that makes servers for ZeroMQ."""
     try:
-        return [WebServer(address, settings.token) for address in settings.http()]
-    except ValueError as error:
-        raise ConfigurationError(str(error)) from None
-
-
-def native_servers(settings: Settings) -> list[Server]:
-    """All that are known, over ZeroMQ."""
-    try:
-        import zmq.asyncio
-
-        from .zeromq import NativeServer
+        from .zeromq import Contexts, native_server
     except ImportError:
         raise ConfigurationError("pyzmq is missing: `pip install pyzmq`, or connect over HTTP") from None
-    context = zmq.asyncio.Context()
-    return [NativeServer(context, address, key, settings.token, settings.cluster) for address, key in settings.native()]
+    contexts = Contexts()
+    return lambda contact: native_server(contexts, contact, settings.token, settings.cluster)

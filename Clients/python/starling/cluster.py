@@ -2,49 +2,40 @@
 
 import asyncio
 import contextlib
+import math
 import os
 import random
 import time
-from collections.abc import AsyncIterator, Sequence
-from typing import Protocol, TypeVar
+from collections.abc import AsyncIterator, Callable, Sequence
+from typing import TypeVar
 
+from .backoff import Backoff
 from .errors import PASSING, ConfigurationError, StarlingError, Unreachable
+from .names import Name
 from .operations import Event, Fields, Now, Operation, Place
+from .server import Contact, Server
 
 Result = TypeVar("Result")
-PAUSE = 0.02
-LONGEST_PAUSE = 0.5
-
-
-class Server(Protocol):
-    """One server, over one protocol."""
-
-    async def ask(self, operation: Operation[Result], place: Place | None = None) -> Result:
-        """Raises `Unreachable` if another server may do better."""
-
-    def events(self, space: str, template: Fields, after: str) -> AsyncIterator[Event | str]:
-        """Events behind a position, and now and then only the position that is reached."""
-
-    async def neighbours(self) -> "Sequence[Server]":
-        """All servers of its cluster, as far as it tells and as they can be reached as it can."""
-
-    def restart(self) -> None:
-        """Works in another event loop from now on."""
-
-    async def close(self) -> None:
-        """Ends its connections."""
+# Seconds after which a request is sent again although its server lives: a proxy may hide that the request's server is gone.
+ATTEMPT = 20.0
+# Seconds that an event stream must work before its next failure counts as the first one.
+STEADY = 2.0
 
 
 class Cluster:
     """Servers that all do the same."""
 
-    def __init__(self, servers: Sequence[Server], token: str, patience: float) -> None:
+    def __init__(self, servers: Sequence[Server | Name], token: str, patience: float) -> None:
         self.servers = [*servers]
         self.token = token
         self.patience = patience
         # So that clients spread over all servers.
         self.turn = random.randrange(len(servers))
         self.learning: asyncio.Task[None] | None = None
+        # Seconds that the last urgent request took. The next one gets more, or it would be sent to a slow cluster again and again.
+        self.latency = 0.0
+        # Gets the servers of the cluster as soon as one has listed them.
+        self.learned: Callable[[Sequence[Contact]], None] = lambda _: None
         self.loop: asyncio.AbstractEventLoop | None = None
         self.process = os.getpid()
         # How often it has begun to work in another event loop or process.
@@ -66,31 +57,55 @@ class Cluster:
         """Repeats the operation until it is done or refused, or time is over. It has to bear that: a command does by its place."""
         self.settle()
         began = time.monotonic()
-        deadline = None if operation.timeout is None else began + operation.timeout + self.patience
+        deadline = math.inf if operation.timeout is None else began + operation.timeout + self.patience
         search = Search(self, operation.changes)
-        while deadline is None or time.monotonic() < deadline:
-            server, turn = self.servers[self.turn % len(self.servers)], self.turn
-            seconds = min(operation.hurry or 20.0, deadline - time.monotonic() if deadline else 20.0)
+        limit = max(operation.hurry, 1.5 * self.latency) if operation.hurry else ATTEMPT
+        while (sent := time.monotonic()) < deadline:
+            turn, server = self.turn, None
+            entry, seconds = self.servers[turn % len(self.servers)], min(limit, deadline - sent)
             try:
                 async with asyncio.timeout(seconds):
+                    server = await entry.choose() if isinstance(entry, Name) else entry
                     result = await server.ask(operation.later(time.monotonic() - began), place)
+                if operation.hurry:
+                    self.latency = time.monotonic() - sent
                 if self.learning is None:
                     self.learning = asyncio.create_task(self.learn(server))
                 return result
             except TimeoutError:
-                search.unanswered(server, seconds)
+                search.unanswered(entry, seconds, reached=server is not None)
+                if operation.later(time.monotonic() - began).timeout == 0:
+                    # The server or the link is slow, and another attempt that is as short would fail as well.
+                    limit *= 2
+                else:
+                    # The request has only waited for a tuple.
+                    search.backoff = Backoff()
             except (StarlingError, Unreachable) as problem:
-                search.missed(server, problem)
-            # Unless another request has gone on already.
-            self.turn += self.turn == turn
-            await search.pause()
+                search.missed(entry, problem)
+            self.leave(turn, entry, server)
+            await search.pause(deadline)
         raise search.given_up()
+
+    def leave(self, turn: int, entry: Server | Name, server: Server | None) -> None:
+        """Sends later requests to the next server that is not silent, or to the next one if all are."""
+        if isinstance(entry, Name) and server:
+            entry.leave(server)
+        # Another request may have moved on already.
+        if self.turn == turn:
+            count = len(self.servers)
+            self.turn += next((step for step in range(1, count + 1) if not self.servers[(turn + step) % count].is_avoided()), 1)
 
     async def learn(self, server: Server) -> None:
         """Finds the others, for whoever named one or two, or has an old client file."""
         with contextlib.suppress(StarlingError, Unreachable):
-            known = {str(server) for server in self.servers}
-            self.servers += [other for other in await server.neighbours() if str(other) not in known]
+            self.learned(await server.neighbours())
+
+    def add(self, servers: Sequence[Server | Name]) -> None:
+        """Adds the servers that are new."""
+        known = {str(server) for server in self.servers}
+        # Requests stay at their server when the list grows.
+        self.turn %= len(self.servers)
+        self.servers += [server for server in servers if str(server) not in known]
 
     async def now(self, space: str, template: Fields) -> str:
         """The position behind all that was written so far."""
@@ -101,18 +116,26 @@ class Cluster:
         self.settle()
         search = Search(self)
         while True:
-            server = self.servers[self.turn % len(self.servers)]
+            turn, server, began = self.turn, None, time.monotonic()
+            entry = self.servers[turn % len(self.servers)]
+            has_begun = False
+            problem: StarlingError | Unreachable = Unreachable("it ended the events")
             try:
+                server = await entry.choose() if isinstance(entry, Name) else entry
                 async for event in server.events(space, template, after):
-                    search = Search(self)
+                    has_begun = True
                     if isinstance(event, str):
                         after = event
                     else:
                         after = event.position
                         yield event
-            except (StarlingError, Unreachable) as problem:
-                search.missed(server, problem)
-            self.turn += 1
+            except (StarlingError, Unreachable) as error:
+                problem = error
+            if has_begun:
+                # The pauses keep growing if servers accept the subscription and end it at once.
+                search = Search(self, backoff=search.backoff if time.monotonic() - began < STEADY else None)
+            search.missed(entry, problem)
+            self.leave(turn, entry, server)
             await search.pause()
 
     async def rest(self) -> None:
@@ -131,25 +154,29 @@ class Cluster:
 class Search:
     """What the servers said of one request."""
 
-    def __init__(self, cluster: Cluster, changes: bool = False) -> None:
+    def __init__(self, cluster: Cluster, changes: bool = False, backoff: Backoff | None = None) -> None:
         """- changes: whether the request changes something."""
         self.cluster, self.changes = cluster, changes
+        self.backoff = backoff or Backoff()
         self.refusals: dict[int, str] = {}
         self.may_be_done = False
         self.attempts = 0
+        self.problem: StarlingError | Unreachable | None = None
         self.last = StarlingError("no-leader", "none has answered")
 
-    async def pause(self) -> None:
-        """Short until all servers were asked, and longer after each round."""
-        await asyncio.sleep(min(PAUSE * 2 ** min(self.attempts // len(self.cluster.servers), 9), LONGEST_PAUSE))
+    async def pause(self, deadline: float = math.inf) -> None:
+        """Waits until the next attempt, or until the deadline."""
+        await asyncio.sleep(min(self.backoff.after(self.problem, len(self.cluster.servers)), deadline - time.monotonic()))
         self.attempts += 1
 
-    def missed(self, server: Server, problem: StarlingError | Unreachable) -> None:
+    def missed(self, server: Server | Name, problem: StarlingError | Unreachable) -> None:
         """Raises what no other server would change."""
+        self.problem = problem
         if isinstance(problem, StarlingError):
             if problem.code not in PASSING:
-                problem.may_be_done = self.may_be_done
-                raise self.explained(problem)
+                error = self.explained(problem)
+                error.may_be_done = self.may_be_done
+                raise error
             self.may_be_done |= problem.code == "outcome-unknown"
             self.last = StarlingError(problem.code, f"{server}: {problem.message}")
             return
@@ -161,10 +188,10 @@ class Search:
             if len(self.refusals) == len(self.cluster.servers) and self.attempts >= len(self.cluster.servers):
                 raise ConfigurationError("no server can be used. " + "; ".join(self.refusals.values()), "refused")
 
-    def unanswered(self, server: Server, seconds: float) -> None:
+    def unanswered(self, server: Server | Name, seconds: float, reached: bool) -> None:
         """Has said nothing for so long."""
         told = self.last
-        self.missed(server, Unreachable("it has not answered yet"))
+        self.missed(server, Unreachable("it has not answered yet", reached=reached))
         # When time was nearly over, what was told before says more.
         if seconds < 1 and self.attempts:
             self.last = told
@@ -181,4 +208,7 @@ class Search:
     def given_up(self) -> StarlingError:
         """After the last attempt."""
         told = f"no server has done this within {self.cluster.patience:g} s. The last attempt: {self.last.message}"
-        return StarlingError("outcome-unknown" if self.changes and self.may_be_done else self.last.code, told)
+        may_be_done = self.changes and self.may_be_done
+        error = StarlingError("outcome-unknown" if may_be_done else self.last.code, told)
+        error.may_be_done, error.retry_after = may_be_done, self.problem.retry_after if self.problem else None
+        return error

@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 
 from .errors import Unreachable
 
-CONNECTING = 3.0
+CONNECTING = 6.0
 # Of a line: an event may hold a tuple of 1 MiB, which JSON makes longer.
 LINE = 16 << 20
 
@@ -55,6 +55,12 @@ class Response(NamedTuple):
     status: int
     headers: Mapping[str, str]
 
+    @property
+    def retry_after(self) -> float:
+        """The seconds of `Retry-After`, or 0. Starling never sends a date."""
+        seconds = self.headers.get("retry-after", "")
+        return float(seconds) if seconds.isascii() and seconds.isdigit() else 0.0
+
 
 class Exchange:
     """One connection, for one request after another. What breaks raises `Unreachable`."""
@@ -62,27 +68,25 @@ class Exchange:
     def __init__(self, address: Address, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         self.address, self.reader, self.writer = address, reader, writer
         self.response = Response(0, {})
-        self.is_used = False
+        self.descriptor: int = writer.get_extra_info("socket").fileno()
 
     @classmethod
-    async def open(cls, address: Address) -> Self:
-        """Connects within some seconds."""
+    async def open(cls, address: Address, ip: str) -> Self:
+        """Connects to one IP address of the host within some seconds. The certificate must be valid for the host."""
+        name = address.host if address.is_secure else None
         secure = ssl.create_default_context() if address.is_secure else None
         try:
             async with asyncio.timeout(CONNECTING):
-                return cls(address, *await asyncio.open_connection(address.host, address.port, ssl=secure, limit=LINE))
+                return cls(address, *await asyncio.open_connection(ip, address.port, ssl=secure, server_hostname=name, limit=LINE))
         except TimeoutError:
             raise Unreachable("it does not accept a connection", reached=False) from None
         except ssl.SSLError as error:
             raise Unreachable(f"no secure connection can be made: {error.reason or error}", refused=True, reached=False) from None
         except OSError as error:
             raise Unreachable(error.strerror or str(error), reached=False) from None
-        except RuntimeError:
-            raise Unreachable("this program ends, and looks up no names any more", reached=False) from None
 
     async def ask(self, method: str, path: str, headers: Mapping[str, str], body: bytes) -> Response:
         """Sends a request, and returns the beginning of its answer."""
-        self.is_used = True
         fields = {"Host": self.address.authority, "Content-Length": str(len(body)), **headers}
         lines = [f"{method} {self.address.path}{path} HTTP/1.1", *(f"{name}: {value}" for name, value in fields.items())]
         try:
@@ -153,5 +157,5 @@ class Exchange:
         return not self.writer.is_closing() and not self.reader.at_eof() and self.response.headers.get("connection") != "close"
 
     def close(self) -> None:
-        """At once."""
-        self.writer.close()
+        """Drops unsent data, so that a request that was given up does not compete with its next attempt."""
+        self.writer.transport.abort()

@@ -9,11 +9,12 @@ import subprocess
 import sys
 import tempfile
 import threading
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
 from .clock import now
+from .server import Contact
 
 # Seconds for which something is held before the process starts: short jobs do not need it.
 SOON = 1.0
@@ -36,6 +37,7 @@ class Heartbeat:
     def __init__(self, settings: Mapping[str, Any]) -> None:
         """- settings: which cluster it is, for the other process."""
         self.settings = settings
+        self.servers: Sequence[Contact] = []
         self.process = os.getpid()
         self.kept: dict[object, tuple[int, Mapping[str, Any]]] = {}
         self.free = list(range(PLACES))
@@ -43,6 +45,11 @@ class Heartbeat:
         self.pipe: int | None = None
         self.holding = 0
         self.timer: asyncio.TimerHandle | None = None
+
+    def introduce(self, servers: Sequence[Contact]) -> None:
+        """Tells the process the cluster's servers. The one that the program named may be dead before the process first asks it."""
+        self.servers = servers
+        self.say({"servers": servers})
 
     def holds(self) -> None:
         """Something is held from now on: starts the process in a second."""
@@ -122,6 +129,7 @@ class Heartbeat:
         self.pipe = here
         self.say([*map(str, sys.path), str(Path(__file__).parents[1])])
         self.say(settings)
+        self.introduce(self.servers)
         for place, what in self.kept.values():
             self.say({"place": place, **what})
 

@@ -11,11 +11,13 @@ import sys
 from pathlib import Path
 from typing import Any
 
+from .backoff import Backoff
 from .client import Client, Transport, make_client
 from .clock import now
 from .errors import StarlingError
 from .heartbeat import PLACES, UNTIL
 from .operations import KeepAlive
+from .server import Contact
 from .settings import Settings
 
 # Seconds until a parent that was stopped is looked at again.
@@ -42,7 +44,10 @@ async def follow(parent: "Parent", table: mmap.mmap, settings: dict[str, Any], t
     await asyncio.get_running_loop().connect_read_pipe(lambda: asyncio.StreamReaderProtocol(lines), sys.stdin)
     beats: dict[int, asyncio.Task[None]] = {}
     while line := await lines.readline():
-        if what := json.loads(line):
+        what = json.loads(line)
+        if what and "servers" in what:
+            client._cluster.learned([Contact(*server) for server in what["servers"]])
+        elif what:
             place = what.pop("place")
             if place in beats:
                 beats.pop(place).cancel()
@@ -54,9 +59,9 @@ async def beat(
     client: Client, parent: "Parent", table: mmap.mmap, place: int, seconds: float, id: int, space: str = "", until: float = math.inf
 ) -> None:
     """Keeps a session alive, or the lease of a tuple in a space, and notes how long that is sure. - until: when this ends."""
-    sure = 0.0
+    sure, pause, backoff = 0.0, seconds / 3, Backoff()
     while sure >= 0:
-        await asyncio.sleep(seconds / 3)
+        await asyncio.sleep(pause)
         if now() > until:
             return
         while parent.is_stopped():
@@ -68,8 +73,10 @@ async def beat(
             else:
                 await client._cluster.ask(KeepAlive(id, seconds / 6))
                 sure = began + seconds
+            pause, backoff = seconds / 3, Backoff()
         except StarlingError as error:
             sure = -1.0 if error.code == "session-expired" else sure
+            pause = seconds / 3 if error.is_final else backoff.after(error)
         UNTIL.pack_into(table, place * UNTIL.size, sure, id)
 
 

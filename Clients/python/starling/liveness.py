@@ -5,6 +5,7 @@ import time
 from collections.abc import Awaitable, Callable
 from typing import TypeVar
 
+from . import traffic
 from .errors import StarlingError, Unreachable
 
 Result = TypeVar("Result")
@@ -13,27 +14,75 @@ SILENCE = 0.4
 QUIET = 1.0
 # Seconds for that answer. They double each time that there is none, for the server may only be busy.
 ANSWERING = 0.8
-LONGEST_ANSWERING = 3.0
+LONGEST_ANSWERING = 6.4
+# The limit for a server whose answers are slow but arrive. Clients must still leave it within 5 seconds of its death.
+SLOW_ANSWERING = 2.5
 
 
 class Liveness:
-    """Of one server. - prove: asks it for a sign of life."""
+    """Of one server.
 
-    def __init__(self, prove: Callable[[], Awaitable[object]]) -> None:
-        self.prove = prove
+    - prove: asks it for a sign of life.
+    - descriptors: returns the connections on which requests wait.
+    - disconnect: closes the connections that a silent server would leave unusable.
+    """
+
+    def __init__(
+        self,
+        prove: Callable[[], Awaitable[object]],
+        descriptors: Callable[[], list[int]] = list,
+        disconnect: Callable[[], None] = lambda: None,
+    ) -> None:
+        self.prove, self.descriptors, self.disconnect = prove, descriptors, disconnect
         self.heard = 0.0
         self.answering = ANSWERING
+        self.is_silent = False
         # What waits for the server, and since when.
         self.waiting: dict[asyncio.Timeout, float] = {}
         self.watching: asyncio.Task[None] | None = None
+        self.checking: asyncio.Task[None] | None = None
 
     def hears(self) -> None:
         """The server has said something."""
         self.heard = time.monotonic()
+        self.is_silent = False
+
+    def answered(self) -> None:
+        """The server has answered a request. A sign of life is not enough to reset its time: a link is quick while it is empty."""
+        self.hears()
         self.answering = ANSWERING
 
-    async def during(self, work: Awaitable[Result], seconds: float | None = None) -> Result:
-        """Waits for as long as the server lives, and at most so many seconds. Raises `Unreachable` when it is silent."""
+    def is_avoided(self) -> bool:
+        """Whether the server is silent. If so, a check in the background finds out when it is back, so that no request has to."""
+        if self.is_silent and (self.checking is None or self.checking.done()):
+            self.checking = asyncio.create_task(self.check())
+        return self.is_silent
+
+    async def check(self) -> None:
+        """Asks a silent server for a sign of life, at most once a second."""
+        if await self.responds(LONGEST_ANSWERING):
+            self.hears()
+        else:
+            await asyncio.sleep(QUIET)
+
+    async def responds(self, seconds: float) -> bool:
+        """Whether the server gives a sign of life in time. A refusal is one, and requests must get there to learn its reason."""
+        try:
+            async with asyncio.timeout(seconds):
+                await self.prove()
+        except TimeoutError:
+            return False
+        except Unreachable as problem:
+            return problem.refused
+        except StarlingError:
+            pass
+        return True
+
+    async def during(self, work: Awaitable[Result], seconds: float | None = None, reached: bool = True) -> Result:
+        """Waits for as long as the server lives, and at most so many seconds. Raises `Unreachable` when it is silent.
+
+        - reached: whether the work sends a request.
+        """
         limit = asyncio.timeout(seconds)
         try:
             async with limit:
@@ -44,7 +93,7 @@ class Liveness:
                 return await work
         except TimeoutError:
             if limit.expired():
-                raise Unreachable("it has fallen silent") from None
+                raise Unreachable("it has fallen silent" if reached else "it does not accept a connection", reached=reached) from None
             raise
         finally:
             self.waiting.pop(limit, None)
@@ -55,18 +104,33 @@ class Liveness:
             pause = max(self.heard + QUIET, min(self.waiting.values()) + SILENCE) - time.monotonic()
             if pause > 0:
                 await asyncio.sleep(pause)
-                continue
-            try:
-                async with asyncio.timeout(self.answering):
-                    await self.prove()
+            elif await self.is_alive():
                 self.hears()
-            except (TimeoutError, StarlingError, Unreachable):
+            else:
+                self.is_silent = True
                 self.answering = min(2 * self.answering, LONGEST_ANSWERING)
                 for limit in self.waiting:
-                    limit.reschedule(0)
+                    if not limit.expired():
+                        limit.reschedule(0)
                 self.waiting.clear()
+                self.disconnect()
+
+    async def is_alive(self) -> bool:
+        """Asks for a sign of life. On a full link the question may be stuck behind large requests, so their progress also counts."""
+        began, before = time.monotonic(), traffic.measure(self.descriptors())
+        if not await self.responds(self.answering):
+            after = traffic.measure(self.descriptors())
+            if self.heard <= began and not any(now.has_moved_since(before[key]) for key, now in after.items() if key in before):
+                return False
+        self.answering = max(self.answering, min(3 * (time.monotonic() - began), SLOW_ANSWERING))
+        return True
 
     def restart(self) -> None:
         """Works in another event loop from now on."""
         self.waiting.clear()
-        self.watching = None
+        self.watching = self.checking = None
+
+    def close(self) -> None:
+        """Stops the check in the background."""
+        if self.checking:
+            self.checking.cancel()

@@ -10,6 +10,7 @@ import os
 import socket
 import time
 
+from .backoff import Backoff
 from .clock import now
 from .errors import NoMatch, StarlingError
 from .operations import Renew
@@ -130,20 +131,21 @@ class Lock:
             found = await self.sessions.surely(self.space.remove(token))
         except StarlingError as error:
             if not error.is_final:
-                self.sessions.go_on(self._remove_later(token))
+                self.sessions.go_on(self._remove_later(token, error))
             raise
         if found is None:
             raise StarlingError("lock-lost", f"the lock '{self.name}' was lost before it was released: somebody else may have had it")
 
-    async def _remove_later(self, token: int) -> None:
+    async def _remove_later(self, token: int, problem: StarlingError) -> None:
         """The cluster was away. Tries until the lease is over, which may be long."""
-        while now() < self._sure_until:
+        backoff = Backoff()
+        while not problem.is_final and not self.sessions.is_closed and now() < self._sure_until:
+            await asyncio.sleep(backoff.after(problem))
             try:
                 await self.space.remove(token)
                 return
             except StarlingError as error:
-                if error.is_final:
-                    return
+                problem = error
 
     async def release_for(self, owner: object) -> None:
         """Lets go, unless another task or thread has it."""
@@ -152,16 +154,20 @@ class Lock:
 
     async def _renew(self, token: int) -> None:
         """Until it is let go or lost."""
+        pause, backoff = self.lease / 3, Backoff()
         while True:
-            await asyncio.sleep(self.lease / 3)
+            await asyncio.sleep(pause)
             began = now()
-            with contextlib.suppress(StarlingError):
+            try:
                 if not await self.sessions.do(Renew(self.space.name, token, self.lease, self.lease / 6)):
                     # What the heartbeat said before does not count any more.
                     self.sessions.heartbeat.drop(self)
                     self._sure_until = 0.0
                     return
                 self._sure_until = began + self.lease
+                pause, backoff = self.lease / 3, Backoff()
+            except StarlingError as error:
+                pause = self.lease / 3 if error.is_final else backoff.after(error)
 
     async def __aenter__(self) -> int:
         return await self.enter(asyncio.current_task())

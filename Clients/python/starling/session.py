@@ -4,6 +4,7 @@ import asyncio
 import contextlib
 from typing import TypeVar
 
+from .backoff import Backoff
 from .clock import now
 from .cluster import Cluster
 from .errors import StarlingError
@@ -72,6 +73,7 @@ class Session:
 
     async def prove(self) -> None:
         """Keeps it alive. Tries until a server has heard that, or the session is over."""
+        backoff = Backoff()
         while not self.is_over:
             try:
                 await self.cluster.ask(KeepAlive(self.id, self.seconds / 6))
@@ -79,7 +81,7 @@ class Session:
                 return
             except StarlingError as error:
                 self.is_over = self.is_over or error.is_final or error.code == "session-expired"
-            await asyncio.sleep(0.1)
+                await asyncio.sleep(backoff.after(error))
 
     async def end(self) -> None:
         """What it holds returns, and what it waits for ends. Without a word if that is so already, or nobody answers."""

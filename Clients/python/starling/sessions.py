@@ -7,6 +7,7 @@ import time
 from collections.abc import Awaitable, Callable, Coroutine
 from typing import Any, TypeAlias, TypeVar
 
+from .backoff import Backoff
 from .clock import now
 from .cluster import Cluster
 from .errors import StarlingError
@@ -45,7 +46,8 @@ class Sessions:
         if (moves := self.cluster.settle()) == self.moves:
             return
         self.moves = moves
-        self.places, self.openings, self.sharing = asyncio.Semaphore(AT_ONCE), asyncio.Semaphore(AT_ONCE // 2), asyncio.Lock()
+        self.places, self.openings = asyncio.Semaphore(AT_ONCE), asyncio.Semaphore(AT_ONCE // 2)
+        self.sharing: asyncio.Task[Session] | None = None
         self.keeper: asyncio.Task[None] | None = None
         self.endings = set()
         if self.process != os.getpid():
@@ -60,6 +62,7 @@ class Sessions:
             self.give_back(session)
             return result
         async with self.places:
+            backoff = Backoff()
             while True:
                 session = await self.share()
                 try:
@@ -71,18 +74,24 @@ class Sessions:
                     self.drop(session)
                     if error.may_be_done:
                         raise
+                await asyncio.sleep(backoff.after())
 
     async def share(self) -> Session:
         """The session for all commands that hold nothing and do not wait."""
         if self.common and self.is_usable(self.common):
             return self.common
-        async with self.sharing:
-            # Unless somebody else has opened it meanwhile.
-            if self.common is None or not self.is_usable(self.common):
-                if self.common:
-                    self.drop(self.common)
-                self.common = await self.open()
-            return self.common
+        # Commands share one attempt to open it. If they took turns, each would add its timeout to that of the next.
+        if self.sharing is None or self.sharing.done():
+            self.sharing = asyncio.create_task(self.open_common())
+            self.sharing.add_done_callback(lambda done: done.cancelled() or done.exception())
+        return await asyncio.shield(self.sharing)
+
+    async def open_common(self) -> Session:
+        """Replaces the shared session."""
+        if self.common:
+            self.drop(self.common)
+        self.common = await self.open()
+        return self.common
 
     async def begin(self, operation: Operation[Result], holds: bool = False, undo: Undo[Result] | None = None) -> tuple[Session, Result]:
         """Does it, in a session that is the caller's then. If nobody waits for it any longer, it ends, and what it takes returns.
@@ -90,7 +99,7 @@ class Sessions:
         - undo: what to do instead if it was done by then. The session is this one's.
         """
         self.settle()
-        began = time.monotonic()
+        began, backoff = time.monotonic(), Backoff()
         while True:
             session = await self.borrow()
             try:
@@ -105,6 +114,7 @@ class Sessions:
                 if not undo:
                     self.drop(session)
                 raise
+            await asyncio.sleep(backoff.after())
 
     async def undoing(self, session: Session, asked: Coroutine[Any, Any, Result], undo: Undo[Result]) -> Result:
         """Waits for a command, which is undone if nobody waits any longer."""
@@ -117,12 +127,12 @@ class Sessions:
 
     async def take_back(self, session: Session, asking: "asyncio.Task[Result]", undo: Undo[Result]) -> None:
         """Ends a command that waits, or undoes it if it was done by then."""
-        number = session.sequence
+        number, backoff = session.sequence, Backoff()
         try:
             while not asking.done():
                 # It is missed while the command is still on its way.
                 await session.do(Cancel(number))
-                await asyncio.wait({asking}, timeout=0.1)
+                await asyncio.wait({asking}, timeout=0.1 + backoff.after())
             await undo(session, asking.result())
         except BaseException:
             asking.cancel()
@@ -220,6 +230,8 @@ class Sessions:
         if self.endings:
             await asyncio.wait(self.endings, timeout=CLOSING / 2)
         self.is_closed = True
+        if self.moves and self.sharing and not but_busy:
+            self.sharing.cancel()
         for session in [*self.all]:
             if not (but_busy and session.busy):
                 self.drop(session)

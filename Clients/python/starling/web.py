@@ -9,7 +9,9 @@ from . import routes
 from .errors import StarlingError, Unreachable
 from .exchange import Address, Exchange, Response
 from .liveness import Liveness
+from .names import Name, server_at
 from .operations import Event, Fields, Operation, Place
+from .server import Contact, Server
 
 Result = TypeVar("Result")
 COMPACT = json.JSONEncoder(allow_nan=False, ensure_ascii=False, separators=(",", ":"))
@@ -20,18 +22,36 @@ IDLE = 64
 SILENCE = 20.0
 
 
+def web_server(text: str, token: str) -> Server | Name:
+    """The server at an address. Raises ValueError if the text is no address."""
+    address = Address.read(text)
+    return server_at(address.host, str(address), lambda ip: WebServer(address, ip, token))
+
+
 class WebServer:
     """Keeps connections for the next requests. What goes wrong here and may go well at another server raises `Unreachable`."""
 
-    def __init__(self, address: str, token: str) -> None:
-        self.address = Address.read(address)
-        self.token = token
+    def __init__(self, address: Address, ip: str, token: str) -> None:
+        self.address, self.ip = address, ip
         self.headers = {"Content-Type": "application/json"} | ({"Authorization": f"Bearer {token}"} if token else {})
         self.idle: list[Exchange] = []
-        self.liveness = Liveness(lambda: self.exchange("GET", "/livez", {}, b""))
+        self.busy: set[Exchange] = set()
+        self.liveness = Liveness(self.prove, lambda: [exchange.descriptor for exchange in self.busy], self.disconnect)
 
     def __str__(self) -> str:
         return str(self.address)
+
+    def is_avoided(self) -> bool:
+        """Whether it has fallen silent, and has not answered since."""
+        return self.liveness.is_avoided()
+
+    async def connect(self) -> None:
+        """Makes sure that a connection is open."""
+        self.idle.append(await self.connection())
+
+    async def prove(self) -> None:
+        """Asks for a sign of life."""
+        await self.exchange(self.reuse() or await Exchange.open(self.address, self.ip), "GET", "/livez", {}, b"")
 
     async def ask(self, operation: Operation[Result], place: Place | None = None) -> Result:
         """Asks once. Raises `StarlingError` for what the server refuses."""
@@ -42,37 +62,39 @@ class WebServer:
             if not path.startswith("/v1/sessions/"):
                 headers["Starling-Session"] = str(place.session)
         data = b"" if body is None else COMPACT.encode(body).encode()
-        status, answer, position = await self.liveness.during(self.send(method, path, headers, data))
-        if status < 400:
-            return routes.result(operation, answer, position)  # type: ignore[no-any-return]
+        response, answer = await self.send(method, path, headers, data)
+        if response.status < 400:
+            return routes.result(operation, answer, response.headers.get("starling-position", ""))  # type: ignore[no-any-return]
         if answer.get("code") == "no-match":
             return routes.nothing(operation)  # type: ignore[no-any-return]
         if "code" not in answer:
-            raise Unreachable(f"it answers {status}, and not as a Starling server does", refused=status < 500)
-        raise StarlingError(answer["code"], answer["error"])
+            raise foreign(response, refused=response.status < 500)
+        raise StarlingError(answer["code"], answer["error"], response.retry_after)
 
-    async def send(self, method: str, path: str, headers: dict[str, str], body: bytes) -> tuple[int, dict[str, Any], str]:
-        """Status, JSON and position of the answer."""
-        response, text = await self.exchange(method, path, headers, body)
+    async def send(self, method: str, path: str, headers: dict[str, str], body: bytes) -> tuple[Response, dict[str, Any]]:
+        """The answer and its JSON."""
+        response, text = await self.liveness.during(self.exchange(await self.connection(), method, path, headers, body))
+        self.liveness.answered()
         try:
             answer = json.loads(text or b"{}")
         except ValueError:
             answer = None
         if not isinstance(answer, dict):
             # A proxy that waits no longer says so in words of its own.
-            raise Unreachable(f"it answers {response.status}, and not as a Starling server does", refused=response.status < 500)
-        return response.status, answer, response.headers.get("starling-position", "")
+            raise foreign(response, refused=response.status < 500)
+        return response, answer
 
-    async def exchange(self, method: str, path: str, headers: dict[str, str], body: bytes) -> tuple[Response, bytes]:
+    async def exchange(self, exchange: Exchange, method: str, path: str, headers: dict[str, str], body: bytes) -> tuple[Response, bytes]:
         """The answer as it is."""
-        exchange = await self.connection()
+        self.busy.add(exchange)
         try:
             response = await exchange.ask(method, path, headers, body)
             text = await exchange.body()
         except BaseException:
             exchange.close()
             raise
-        self.liveness.hears()
+        finally:
+            self.busy.discard(exchange)
         if exchange.is_open and len(self.idle) < IDLE:
             self.idle.append(exchange)
         else:
@@ -81,29 +103,36 @@ class WebServer:
 
     async def connection(self) -> Exchange:
         """An idle one, or else a new one."""
+        if exchange := self.reuse():
+            return exchange
+        return await self.liveness.during(Exchange.open(self.address, self.ip), reached=False)
+
+    def reuse(self) -> Exchange | None:
+        """Takes an idle connection, if one is still open."""
         while self.idle:
             if (exchange := self.idle.pop()).is_open:
                 return exchange
             exchange.close()
-        return await Exchange.open(self.address)
+        return None
 
     async def events(self, space: str, template: Fields, after: str) -> AsyncIterator[Event | str]:
         """Events behind a position, and now and then only the position that is reached."""
-        exchange = await Exchange.open(self.address)
+        exchange = await self.connection()
+        self.busy.add(exchange)
         try:
             path = f"/v1/spaces/{quote(space, safe='')}/events?template={quote(json.dumps(template))}&from={after}"
-            response = await self.liveness.during(exchange.ask("GET", path, self.headers, b""))
+            response = await self.liveness.during(exchange.ask("GET", path, self.headers, b""), SILENCE)
             if response.status != 200:
-                text = await exchange.body()
+                text = await self.liveness.during(exchange.body(), SILENCE)
                 try:
                     answer = json.loads(text)
-                    raise StarlingError(answer["code"], answer["error"])
+                    raise StarlingError(answer["code"], answer["error"], response.retry_after)
                 except (ValueError, KeyError, TypeError):
-                    raise Unreachable(f"it answers {response.status}, and not as a Starling server does") from None
+                    raise foreign(response) from None
             pieces = exchange.pieces()
             text = b""
             while piece := await self.liveness.during(anext(pieces, b""), SILENCE):
-                self.liveness.hears()
+                self.liveness.answered()
                 *blocks, text = (text + piece).split(b"\n\n")
                 for block in blocks:
                     lines = dict(line.split(": ", 1) for line in block.decode().split("\n") if ": " in line)
@@ -112,21 +141,33 @@ class WebServer:
                     elif "id" in lines:
                         yield lines["id"]
         finally:
+            self.busy.discard(exchange)
             exchange.close()
 
-    async def neighbours(self) -> "list[WebServer]":
+    async def neighbours(self) -> list[Contact]:
         """None if this address is not the server's own: nobody knows how to reach the others then."""
         answer = (await self.send("GET", "/v1/cluster", self.headers, b""))[1]
         pages = [member["http"] for member in answer.get("members", [])]
         scheme = "https" if self.address.is_secure else "http"
-        return [WebServer(f"{scheme}://{page}", self.token) for page in pages if page] if self.address.authority in pages else []
+        return [Contact(f"{scheme}://{page}") for page in pages if page] if self.address.authority in pages else []
 
     def restart(self) -> None:
         """Works in another event loop from now on, where the old connections are of no use."""
-        self.idle = []
+        self.idle, self.busy = [], set()
         self.liveness.restart()
 
-    async def close(self) -> None:
+    def disconnect(self) -> None:
         """Ends all idle connections."""
         while self.idle:
             self.idle.pop().close()
+
+    async def close(self) -> None:
+        """Ends all idle connections, and checks no more whether the server lives."""
+        self.liveness.close()
+        self.disconnect()
+
+
+def foreign(response: Response, refused: bool = False) -> Unreachable:
+    """The problem with an answer that comes from a proxy or another program."""
+    seconds = response.retry_after or None
+    return Unreachable(f"it answers {response.status}, and not as a Starling server does", refused and not seconds, retry_after=seconds)

@@ -16,6 +16,7 @@ from .binary import sized, text, u64, varint
 from .binary_reader import Reader
 from .errors import StarlingError, Unreachable
 from .liveness import Liveness
+from .names import Name, server_at
 from .operations import (
     Acknowledge,
     Count,
@@ -31,38 +32,72 @@ from .operations import (
     ReadAll,
     Reservations,
 )
+from .server import Contact, Server
 
 Result = TypeVar("Result")
-CONNECTING = 3.0
+CONNECTING = 6.0
 COMMAND, QUERY, KEEP_ALIVE, SUBSCRIBE = 1, 2, 4, 5
 REFUSED_KEY = (
     "it does not hold the key that the client file lists, or wants one where there is none: name the cluster's present client file"
 )
 
 
-class NativeServer:
-    """Keeps one connection for everything. - key: its public one, or empty: no encryption."""
+class Contexts(dict[int, "zmq.asyncio.Context"]):
+    """A context for each process id, because a forked process lacks the threads of its parent's context."""
 
-    def __init__(self, context: "zmq.asyncio.Context", address: str, key: str, token: str, cluster: int) -> None:
-        self.context, self.address, self.key = context, address, key
-        self.token, self.cluster = token, cluster
+    def __missing__(self, process: int) -> "zmq.asyncio.Context":
+        return self.setdefault(process, zmq.asyncio.Context())
+
+
+def native_server(contexts: Contexts, contact: Contact, token: str, cluster: int) -> Server | Name:
+    """The server at an address of the form HOST:PORT."""
+    host = contact.address.rpartition(":")[0].strip("[]")
+    return server_at(host, contact.address, lambda ip: NativeServer(contexts, contact, ip, token, cluster))
+
+
+class NativeServer:
+    """Keeps one connection for everything. Without a key in the contact, it does not encrypt."""
+
+    def __init__(self, contexts: Contexts, contact: Contact, ip: str, token: str, cluster: int) -> None:
+        self.contexts, (self.address, self.key) = contexts, contact
+        self.endpoint = f"{f'[{ip}]' if ':' in ip else ip}:{self.address.rpartition(':')[2]}"
         self.hello = b"\1\1" + u64(cluster) + text(token)
         self.link: asyncio.Task[Link] | None = None
-        self.liveness = Liveness(self.prove)
-        self.process = os.getpid()
+        self.liveness = Liveness(self.prove, lambda: link.descriptors if (link := self.standing()) else [], self.disconnect)
 
     def __str__(self) -> str:
         return self.address
 
+    def is_avoided(self) -> bool:
+        """Whether it has fallen silent, and has not answered since."""
+        return self.liveness.is_avoided()
+
+    def standing(self) -> "Link | None":
+        """The connection, if it is open."""
+        if self.link and self.link.done() and not self.link.cancelled() and not self.link.exception() and not self.link.result().end:
+            return self.link.result()
+        return None
+
+    async def connect(self) -> None:
+        """Makes sure that the connection is open."""
+        await self.connection()
+
     async def connection(self) -> "Link":
         """The one that stands, or else a new one."""
-        if self.link is None or (self.link.done() and (self.link.exception() or self.link.result().end)):
-            self.link = asyncio.create_task(self.connect())
-        return await asyncio.shield(self.link)
+        if link := self.standing():
+            return link
+        return await self.liveness.during(self.opening(), reached=False)
 
-    async def connect(self) -> "Link":
+    def opening(self) -> "asyncio.Future[Link]":
+        """The next connection. It continues to open when requests move on, because the link may only be slow."""
+        if self.link is None or self.link.done():
+            self.link = asyncio.create_task(self.open())
+            self.link.add_done_callback(lambda done: done.cancelled() or done.exception())
+        return asyncio.shield(self.link)
+
+    async def open(self) -> "Link":
         """Raises `Unreachable` without a welcome within some seconds."""
-        link = Link(self.context, self.address, self.key, self.hello, self.liveness)
+        link = Link(self.contexts[os.getpid()], self.endpoint, self.key, self.hello, self.liveness)
         try:
             async with asyncio.timeout(CONNECTING):
                 await link.welcome
@@ -75,16 +110,29 @@ class NativeServer:
 
     async def prove(self) -> None:
         """A pong; or a new connection, when something long is on its way in ours."""
-        link = await self.connection()
-        pong = asyncio.ensure_future(link.ping())
-        if not (await asyncio.wait({pong}, timeout=0.4))[0]:
-            (await self.connect()).close()
+        if not (link := self.standing()):
+            await self.opening()
+            return
+        signs = [asyncio.create_task(link.ping())]
+        try:
+            if not (await asyncio.wait(signs, timeout=0.4))[0]:
+                signs.append(asyncio.create_task(self.greet()))
+            await next(asyncio.as_completed(signs))
+        finally:
+            for sign in signs:
+                if not sign.cancel() and not sign.cancelled():
+                    sign.exception()
+
+    async def greet(self) -> None:
+        """Returns when the server has welcomed another connection."""
+        (await self.open()).close()
 
     async def ask(self, operation: Operation[Result], place: Place | None = None) -> Result:
         """Asks once. Raises `StarlingError` for what the server refuses."""
         kind, payload, result = request(operation, place)
         link = await self.connection()
         position, reply = await self.liveness.during(link.ask(kind, payload))
+        self.liveness.answered()
         answer = reply.reply(operation, position)
         return answer if result is None else result  # type: ignore[return-value]
 
@@ -97,6 +145,7 @@ class NativeServer:
         try:
             while True:
                 kind, position, reply = await self.liveness.during(link.next(answers))
+                self.liveness.answered()
                 if kind != 2:
                     if not reply.is_at_end:
                         raise reply.failure() if kind == 4 else reply.skip(1).failure()
@@ -107,26 +156,27 @@ class NativeServer:
         finally:
             link.cancel(id)
 
-    async def neighbours(self) -> "list[NativeServer]":
+    async def neighbours(self) -> list[Contact]:
         """As it told in its welcome."""
         members = await (await self.connection()).welcome
         # A key that is missing must not become "no encryption".
-        return [
-            NativeServer(self.context, address, key, self.token, self.cluster) for address, key in members if bool(key) == bool(self.key)
-        ]
+        return [Contact(address, key) for address, key in members if bool(key) == bool(self.key)]
 
     def restart(self) -> None:
         """Works in another event loop from now on, where the old connection is of no use."""
         self.link = None
         self.liveness.restart()
-        if self.process != os.getpid():
-            # ZeroMQ's threads are not there in a forked process.
-            self.context, self.process = zmq.asyncio.Context(), os.getpid()
+
+    def disconnect(self) -> None:
+        """Ends the connection with its unsent requests, which would compete with their next attempts."""
+        if link := self.standing():
+            link.break_off(Unreachable("it has fallen silent"))
 
     async def close(self) -> None:
         """Ends the connection."""
-        if self.link and self.link.done() and not self.link.exception():
-            self.link.result().close()
+        self.liveness.close()
+        if link := self.standing():
+            link.close()
 
 
 def request(operation: Operation[Any], place: Place | None) -> tuple[int, bytes, int | None]:
@@ -170,6 +220,8 @@ class Link:
     def __init__(self, context: "zmq.asyncio.Context", address: str, key: str, hello: bytes, liveness: Liveness) -> None:
         self.liveness = liveness
         self.end: Exception | None = None
+        # The TCP connection, as soon as it exists.
+        self.descriptors: list[int] = []
         self.ids = 0
         self.answers: dict[int, asyncio.Queue[Answer | None]] = {}
         self.welcome: asyncio.Future[list[tuple[str, str]]] = asyncio.get_running_loop().create_future()
@@ -240,7 +292,7 @@ class Link:
             kind = frame.byte()
             if kind == 129 and not self.welcome.done():
                 self.welcome.set_result(members(frame))
-            elif kind == 131 and (pong := self.pongs.get(frame.u64())):
+            elif kind == 131 and (pong := self.pongs.get(frame.u64())) and not pong.done():
                 pong.set_result(None)
             elif kind == 255:
                 return self.break_off(frame.failure())
@@ -253,7 +305,9 @@ class Link:
         """Notices when the connection breaks, and why."""
         while True:
             news = (await self.monitor.recv_multipart())[0]
-            event = struct.unpack_from("=H", news)[0]
+            event, value = struct.unpack_from("=HI", news)
+            if event == zmq.EVENT_CONNECTED:
+                self.descriptors = [value]
             if event in (zmq.EVENT_HANDSHAKE_FAILED_NO_DETAIL, zmq.EVENT_HANDSHAKE_FAILED_PROTOCOL, zmq.EVENT_HANDSHAKE_FAILED_AUTH):
                 return self.break_off(Unreachable(REFUSED_KEY, refused=True, reached=False))
             if event in (zmq.EVENT_DISCONNECTED, zmq.EVENT_CLOSED, zmq.EVENT_CONNECT_RETRIED):

@@ -91,6 +91,9 @@ class Memory:
     async def neighbours(self):
         return []
 
+    def is_avoided(self):
+        return False
+
     def restart(self):
         self.changed = asyncio.Event()
 

@@ -27,7 +27,18 @@ class LivenessTests(unittest.IsolatedAsyncioTestCase):
                 await server.during(silence())
         self.assertEqual(server.answering, 0.04)
         server.hears()
+        self.assertEqual(server.answering, 0.04)
+        server.answered()
         self.assertEqual(server.answering, 0.01)
+
+    async def test_a_server_that_comes_back_with_a_refusal_is_not_avoided(self):
+        server = liveness.Liveness(silence)
+        with self.assertRaises(Unreachable):
+            await server.during(silence())
+        server.prove = mock.AsyncMock(side_effect=Unreachable("wrong key", refused=True))
+        self.assertTrue(server.is_avoided())
+        await server.checking
+        self.assertFalse(server.is_avoided())
 
     async def test_a_timeout_of_the_caller_is_the_callers(self):
         server = liveness.Liveness(silence)
