@@ -76,6 +76,8 @@ export declare class StarlingError extends Error {
     readonly status?: number;
     /** Whether what was asked for may have been done all the same. */
     readonly mayBeDone: boolean;
+    /** The minimum seconds before the next attempt, if the cluster is overloaded. */
+    readonly retryAfter?: number;
 }
 
 interface Tuplespace {

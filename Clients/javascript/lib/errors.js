@@ -3,9 +3,9 @@ export class StarlingError extends Error {
     /**
      * @param {string} code
      * @param {string} message
-     * @param {{ status?: number, mayBeDone?: boolean, cause?: unknown }} details
+     * @param {{ status?: number, mayBeDone?: boolean, retryAfter?: number, cause?: unknown }} details
      */
-    constructor(code, message, { status, mayBeDone = false, cause } = {}) {
+    constructor(code, message, { status, mayBeDone = false, retryAfter, cause } = {}) {
         super(message, cause === undefined ? undefined : { cause });
         this.name = "StarlingError";
         this.code = code;
@@ -13,6 +13,8 @@ export class StarlingError extends Error {
         this.status = status;
         /** Whether what was asked for may have been done all the same. */
         this.mayBeDone = mayBeDone;
+        /** The minimum seconds before the next attempt, if the cluster is overloaded. */
+        this.retryAfter = retryAfter;
     }
 }
 
@@ -22,3 +24,9 @@ export class StarlingError extends Error {
  * @param {...string} codes
  */
 export const isCode = (error, ...codes) => error instanceof StarlingError && codes.includes(error.code);
+
+/**
+ * The seconds that an error asks us to wait, if the cluster is overloaded.
+ * @param {unknown} error
+ */
+export const retryAfterOf = (error) => (error instanceof StarlingError ? error.retryAfter : undefined);

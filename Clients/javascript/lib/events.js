@@ -1,5 +1,6 @@
-import { later, pause } from "./clock.js";
-import { StarlingError } from "./errors.js";
+import { backoff, waitFor } from "./backoff.js";
+import { later, now, pause, since } from "./clock.js";
+import { retryAfterOf, StarlingError } from "./errors.js";
 import { PASSING } from "./replies.js";
 import { onAbort } from "./signals.js";
 import { converted, encodeTemplate } from "./templates.js";
@@ -10,6 +11,8 @@ const BEGINNING = 5;
 const SILENCE = 20;
 /** Streams in a row that did not even begin, until somebody seems to hold them back. */
 const MOST_HELD_BACK = 3;
+/** Seconds that a stream must work before its next failure counts as the first one. */
+const STEADY = 2;
 
 /**
  * The changes of tuples that match, in their order, without a gap or a repeat, also when servers die. `position` is where it stands: the same loop goes
@@ -52,17 +55,22 @@ export class Events {
     /** @returns {AsyncGenerator<any>} */
     async *[Symbol.asyncIterator]() {
         await this.start();
-        while (true) {
+        for (let next = backoff(); ; ) {
+            const machine = await this.#servers.machines.choose();
+            const began = now();
+            let [hasBegun, retryAfter] = [false, /** @type {number | undefined} */ (undefined)];
             const connection = new AbortController();
             const stop = () => connection.abort();
             this.#signal?.throwIfAborted();
             const forget = onAbort(this.#signal, stop);
             try {
-                for await (const { id, event, data } of this.#messages(connection)) {
+                for await (const { id, event, data } of this.#messages(machine, connection)) {
+                    hasBegun = true;
                     if (event === "error") {
                         // The server stops, or is cut off, or we were slow: if what follows is gone for good, the next one says so with 410.
                         if (["busy", "no-leader", "position-gone"].includes(data.code)) {
-                            this.#servers.leave();
+                            this.#servers.machines.leave(machine);
+                            if (data.code === "busy") retryAfter = waitFor(503, null, data);
                             break;
                         }
                         throw new StarlingError(data.code, data.error);
@@ -74,16 +82,22 @@ export class Events {
                 this.#signal?.throwIfAborted();
                 // The connection broke, or another server may take us.
                 if (error instanceof StarlingError && !PASSING.has(error.status ?? 0)) throw error;
+                retryAfter = retryAfterOf(error);
             } finally {
                 forget();
                 stop();
             }
-            await pause(0.1, this.#signal);
+            // The pauses keep growing if servers accept the subscription and end it at once.
+            if (hasBegun && since(began) >= STEADY) next = backoff();
+            await pause(next(retryAfter, this.#servers.machines.all.length), this.#signal);
         }
     }
 
-    /** @param {AbortController} connection */
-    async *#messages(connection) {
+    /**
+     * @param {import("./machines.js").Machine} machine
+     * @param {AbortController} connection
+     */
+    async *#messages(machine, connection) {
         const query = `template=${encodeURIComponent(encodeTemplate(this.#template))}&from=${this.position}`;
         const giveUp = () => connection.abort();
         let stop = later(this.#beginning, () => {
@@ -92,7 +106,7 @@ export class Events {
         });
         try {
             let text = "";
-            for await (const piece of this.#servers.stream(`${this.#path}/events?${query}`, connection)) {
+            for await (const piece of this.#servers.stream(machine, `${this.#path}/events?${query}`, connection)) {
                 this.#heldBack = 0;
                 stop();
                 stop = later(this.#silence, giveUp);

@@ -1,4 +1,6 @@
-import { isCode } from "./errors.js";
+import { backoff } from "./backoff.js";
+import { pause } from "./clock.js";
+import { isCode, retryAfterOf } from "./errors.js";
 import { onAbort } from "./signals.js";
 import { startThread } from "./thread.js";
 
@@ -29,6 +31,7 @@ export class Keeper {
     /** @param {import("./servers.js").Servers} servers */
     constructor(servers) {
         this.#servers = servers;
+        servers.machines.changed = () => this.#introduce();
     }
 
     /** To call before anything is kept: what computes without a pause would hold up the thread's start. */
@@ -49,9 +52,15 @@ export class Keeper {
             },
         ).then((thread) => {
             this.#thread = started = thread;
-            thread?.post({ addresses: this.#servers.addresses, headers: this.#servers.headers });
+            this.#introduce();
         });
         return this.#starting;
+    }
+
+    /** Tells the thread the machines, beginning with the one that answers. */
+    #introduce() {
+        const { machines, headers } = this.#servers;
+        this.#thread?.post({ machines: machines.inTurn.map(({ address, ip }) => ({ address, ip })), headers });
     }
 
     /**
@@ -80,25 +89,37 @@ export class Keeper {
     }
 
     #look() {
-        for (const lease of this.#kept.values()) {
-            const isDue = lease.age > lease.seconds / (this.#thread ? 2 : 3);
+        for (const [id, lease] of this.#kept) {
             // It may have been renewed while this thread was held up, and the news may lie there.
-            if (isDue && !this.#renewing.has(lease)) this.#renew(lease);
+            if (this.#isDue(lease) && !this.#renewing.has(lease)) this.#renew(id, lease);
             else lease.look();
         }
     }
 
     /** @param {Lease} lease */
-    async #renew(lease) {
+    #isDue(lease) {
+        return lease.age > lease.seconds / (this.#thread ? 2 : 3) && !lease.isRetried;
+    }
+
+    /**
+     * @param {number} id
+     * @param {Lease} lease
+     */
+    async #renew(id, lease) {
         this.#renewing.add(lease);
         const { path, body, gone } = lease.renewal;
-        try {
-            lease.renewed(await this.#servers.hurry(path, body, lease.seconds / 6));
-        } catch (error) {
-            if (isCode(error, gone)) lease.lose(error);
+        const next = backoff();
+        for (let seconds = lease.seconds / 6; this.#kept.has(id) && this.#isDue(lease); ) {
+            try {
+                lease.renewed(await this.#servers.hurry(path, body, seconds));
+                break;
+            } catch (error) {
+                if (isCode(error, gone)) lease.lose(error);
+                if (isCode(error, "late")) seconds *= 2;
+                await pause(next(retryAfterOf(error), this.#servers.machines.all.length), undefined, { mayEnd: true });
+            }
         }
-        // Not at once again, if no server answered.
-        /** @type {any} */ (setTimeout(() => this.#renewing.delete(lease), LOOK * 1000)).unref?.();
+        this.#renewing.delete(lease);
     }
 
     /** Ends the thread as soon as nothing is kept. */

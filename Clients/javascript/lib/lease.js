@@ -1,6 +1,7 @@
-import { since } from "./clock.js";
+import { since, steady } from "./clock.js";
 
 const GONE = 2;
+const RETRYING = 3;
 const sharesMemory = typeof SharedArrayBuffer !== "undefined";
 const aborted = /** @type {(this: AbortSignal) => boolean} */ (Object.getOwnPropertyDescriptor(AbortSignal.prototype, "aborted")?.get);
 
@@ -38,8 +39,8 @@ export class Lease {
         this.seconds = seconds;
         this.renewal = renewal;
         this.#explain = explain;
-        const bytes = 3 * Float64Array.BYTES_PER_ELEMENT;
-        /** When the last request was sent that renewed it, by both clocks, and whether the cluster said that it is gone. */
+        const bytes = 4 * Float64Array.BYTES_PER_ELEMENT;
+        /** When the last request was sent that renewed it, by both clocks; whether the cluster said that it is gone; until when the thread retries. */
         this.state = new Float64Array(sharesMemory ? new SharedArrayBuffer(bytes) : new ArrayBuffer(bytes));
         this.renewed(sent);
     }
@@ -51,6 +52,11 @@ export class Lease {
     /** Seconds since a request was sent that renewed it. */
     get age() {
         return since({ date: this.state[0], steady: this.state[1] });
+    }
+
+    /** Whether the thread reaches the cluster and is still trying to renew it, so that another request would only add load. */
+    get isRetried() {
+        return steady() < this.state[RETRYING];
     }
 
     /** @param {import("./clock.js").Moment} sent when the request was sent that renewed it */

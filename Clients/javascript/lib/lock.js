@@ -1,5 +1,6 @@
+import { backoff } from "./backoff.js";
 import { later, now, pause, since } from "./clock.js";
-import { isCode, StarlingError } from "./errors.js";
+import { isCode, retryAfterOf, StarlingError } from "./errors.js";
 import { Lease } from "./lease.js";
 import { encodeSeconds, random } from "./session.js";
 import { onAbort, unlessAborted } from "./signals.js";
@@ -168,7 +169,7 @@ export class Lock {
             return (await this.#locks.remove(holding.token)) && wasHeld;
         } catch (error) {
             // Else nobody would have it until its lease ends.
-            this.#store.tidy((closing) => this.#remove(holding.token, closing));
+            this.#store.tidy((closing) => this.#remove(holding.token, closing, error));
             throw error;
         }
     }
@@ -177,14 +178,16 @@ export class Lock {
      * Tries for as long as the lease may last.
      * @param {bigint} token
      * @param {AbortSignal} closing
+     * @param {unknown} [problem] why the last attempt failed
      */
-    async #remove(token, closing) {
-        for (const began = now(); since(began) < this.#seconds; ) {
+    async #remove(token, closing, problem) {
+        for (const began = now(), next = backoff(); since(began) < this.#seconds; ) {
+            if (problem) await pause(next(retryAfterOf(problem)), closing, { mayEnd: true });
             try {
                 return await this.#locks.remove(token);
             } catch (error) {
                 if (isCode(error, "not-allowed")) return false;
-                await pause(1, closing, { mayEnd: true });
+                problem = error;
             }
         }
     }
@@ -221,9 +224,9 @@ export class Lock {
 async function mayBeFree(events, signal) {
     try {
         for await (const { kind } of events) if (kind === "take" || kind === "expire") return;
-    } catch {
+    } catch (error) {
         // The cluster may have forgotten what happened since, or a proxy lets no events through. Trying again tells, too.
-        await pause(1, signal);
+        await pause(Math.max(1, retryAfterOf(error) ?? 0) + Math.random() / 2, signal);
         events.position = undefined;
         await events.start();
     }

@@ -6,6 +6,10 @@ const QUIET = isNode ? 0.5 : 2;
 /** Seconds until a server that does not give one counts as silent. One that is known to be slow gets longer. */
 const PATIENCE = isNode ? 0.6 : 3;
 const LONGEST_PATIENCE = 5;
+/** Bytes a second on the slowest link that we allow for: half of 500 kbit/s. */
+const SLOW_LINK = 30_000;
+/** The question may be stuck behind large requests, so they extend the patience, up to this many seconds. Clients must leave a dead server within 5. */
+const WHILE_SENDING = 3;
 
 /** Tells a server that takes its time from one that is frozen, or whose cable is cut. */
 export class Pulse {
@@ -20,6 +24,8 @@ export class Pulse {
     /** @type {any} */
     #timer;
     #looked = now();
+    /** The size of the requests that have no answer yet. */
+    #bytes = 0;
 
     /** @param {(signal: AbortSignal) => Promise<unknown>} ask asks the server for a sign of life, and fails if none comes */
     constructor(ask) {
@@ -32,6 +38,11 @@ export class Pulse {
         return this.#isSilent;
     }
 
+    /** The seconds that a slow link needs for the requests that have no answer yet. */
+    get sendingTime() {
+        return this.#bytes / SLOW_LINK;
+    }
+
     /** The server has said something. */
     heard() {
         this.#heard = now();
@@ -40,16 +51,19 @@ export class Pulse {
 
     /**
      * @param {() => void} giveUp called if the server falls silent
+     * @param {number} bytes the size of the request
      * @returns {() => void} to call when its answer is there
      */
-    watch(giveUp) {
+    watch(giveUp, bytes = 0) {
         if (!this.#waiting.size) {
             this.#heard = this.#looked = now();
             this.#timer = setInterval(() => this.#look(), QUIET * 250);
             this.#timer.unref?.(); // of Node, which may end
         }
         this.#waiting.add(giveUp);
+        this.#bytes += bytes;
         return () => {
+            this.#bytes -= bytes;
             if (this.#waiting.delete(giveUp) && !this.#waiting.size) clearInterval(this.#timer);
         };
     }
@@ -59,7 +73,7 @@ export class Pulse {
         const isLate = since(this.#looked) > QUIET;
         this.#looked = now();
         if (isLate) this.#asked &&= now();
-        else if (this.#asked && since(this.#asked) > this.#patience) this.#missed(this.#asked);
+        else if (this.#asked && since(this.#asked) > Math.max(this.#patience, Math.min(this.sendingTime, WHILE_SENDING))) this.#missed(this.#asked);
         else if (since(this.#heard) > QUIET) this.#question();
     }
 
@@ -67,7 +81,7 @@ export class Pulse {
         if (this.#asked) return;
         const began = (this.#asked = now());
         const stop = new AbortController();
-        const end = later(LONGEST_PATIENCE, () => stop.abort());
+        const end = later(LONGEST_PATIENCE, () => stop.abort(), { mayEnd: true });
         this.#ask(stop.signal)
             .then(
                 () => {

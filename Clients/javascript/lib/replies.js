@@ -1,6 +1,7 @@
+import { waitFor } from "./backoff.js";
 import { texts } from "./signals.js";
 
-/** @typedef {{ status: number, json: any, position: string, retryAfter: number }} Reply what a server said */
+/** @typedef {{ status: number, json: any, position: string, retryAfter?: number }} Reply what a server said; `retryAfter` only under overload */
 
 /** Answers after which the same request may succeed, perhaps at another server. */
 export const PASSING = new Set([408, 429, 502, 503, 504]);
@@ -8,19 +9,21 @@ export const PASSING = new Set([408, 429, 502, 503, 504]);
 /**
  * @param {Response} response
  * @param {AbortSignal} signal
+ * @param {() => void} [arrived] called for each piece of the body
  * @returns {Promise<Reply>}
  */
-export async function read(response, signal) {
+export async function read(response, signal, arrived) {
     let text = "";
-    if (response.body) for await (const piece of texts(response.body, signal)) text += piece;
-    const isJSON = response.headers.get("Content-Type")?.startsWith("application/json");
-    return {
-        status: response.status,
-        // Else it is of a proxy, or of another program.
-        json: isJSON ? JSON.parse(text) : undefined,
-        position: response.headers.get("Starling-Position") ?? "",
-        retryAfter: response.status === 429 ? Number(response.headers.get("Retry-After")) || 1 : 0,
-    };
+    if (response.body) {
+        for await (const piece of texts(response.body, signal)) {
+            text += piece;
+            arrived?.();
+        }
+    }
+    // Else it is of a proxy, or of another program.
+    const json = response.headers.get("Content-Type")?.startsWith("application/json") ? JSON.parse(text) : undefined;
+    const { status, headers } = response;
+    return { status, json, position: headers.get("Starling-Position") ?? "", retryAfter: waitFor(status, headers.get("Retry-After"), json) };
 }
 
 /**

@@ -1,31 +1,33 @@
 import { isNode, withMembers } from "./addresses.js";
-import { later, now, pause, since } from "./clock.js";
+import { attempt } from "./attempt.js";
+import { backoff } from "./backoff.js";
+import { now, pause, since } from "./clock.js";
 import { StarlingError } from "./errors.js";
+import { greet } from "./greeting.js";
 import { Keeper } from "./keeper.js";
-import { Pulse } from "./pulse.js";
-import { isLater, PASSING, read, reason, said } from "./replies.js";
-import { onAbort, texts } from "./signals.js";
+import { Machines } from "./machines.js";
+import { isLater, PASSING, read, said } from "./replies.js";
+import { texts } from "./signals.js";
 import { Turns } from "./turns.js";
 
-/** Seconds after which a server that says nothing is given up for another one. */
+/** Seconds after which a server that says nothing is given up for another one. They double each time, because the server or the link may be slow. */
 const ATTEMPT = 5;
-/** How often an address is greeted whose answers break off. */
-const GREETINGS = 4;
+/** Seconds that a repeated request gets even if its time is nearly over. */
+const LAST_ATTEMPT = 1;
 /** Seconds for which one request waits. Then it is asked again: its server may hang. Browsers have only six connections to a server without HTTP/2. */
 export const WAIT = isNode ? 20 : 5;
 /** Requests that wait at once; the other connections are for those that do not. */
 const WAITING = isNode ? Infinity : 3;
 /** Requests at once that do not wait: more would only be slower, and be given up. */
 const WORKING = isNode ? 32 : 6;
-/** The request may have been done, for all that the one who answers knows. */
-const UNCLEAR = new Set([502, 504]);
 
 const UNREACHABLE = isNode
     ? "Is the cluster running? This client needs the HTTP address of a server, at port 7480 and not 7460; where pages have a certificate, name it as in STARLING_WEB=https://starling.example"
     : "A page can ask the server that it came from, also by a proxy, and others only with a valid token";
 
 /** @typedef {import("./replies.js").Reply} Reply */
-/** @typedef {{ reply?: Reply, problem: string, isLate?: boolean, mayBeDone: boolean }} Outcome */
+/** @typedef {import("./attempt.js").Outcome} Outcome */
+/** @typedef {import("./machines.js").Machine} Machine */
 /**
  * @typedef {object} Request
  * @property {string} [body] JSON
@@ -37,9 +39,7 @@ const UNREACHABLE = isNode
 
 /** The servers of a cluster, as one: a request goes to one after the other until it is answered for good. So it must be one that may be repeated. */
 export class Servers {
-    #current = 0;
     #position = "";
-    #pulses = /** @type {Map<string, Pulse>} */ (new Map());
     #waiting = new Turns(WAITING);
     #working = new Turns(WORKING);
 
@@ -48,10 +48,10 @@ export class Servers {
      * @param {{ token?: string, requestTimeout: number }} settings
      */
     constructor(addresses, { token, requestTimeout }) {
-        this.addresses = addresses;
         this.requestTimeout = requestTimeout;
         /** @type {Record<string, string>} */
         this.headers = token ? { Authorization: `Bearer ${token}` } : {};
+        this.machines = new Machines(addresses, this.headers);
         this.keeper = new Keeper(this);
     }
 
@@ -60,8 +60,8 @@ export class Servers {
         return this.#position;
     }
 
-    get #address() {
-        return this.addresses[this.#current % this.addresses.length];
+    get addresses() {
+        return this.machines.addresses;
     }
 
     /**
@@ -69,27 +69,24 @@ export class Servers {
      * @param {string} [cluster] the id of the one that is meant
      */
     async meet(cluster) {
-        const began = now();
-        const greetings = this.addresses.map(async (address, index) => {
-            // There need not be another address: a busy server may be silent for a moment, and one behind a proxy may die just now.
-            for (let attempts = 1; ; attempts++) {
-                const { reply, problem, isLate, mayBeDone } = await this.#attempt(address, "/v1/cluster", { headers: this.headers }, ATTEMPT);
-                if (reply?.json?.cluster_id) return { index, ...reply.json };
-                const mayPass = reply ? PASSING.has(reply.status) : mayBeDone;
-                if (isLate ? since(began) >= ATTEMPT : !mayPass || attempts >= GREETINGS) throw `${address}: ${problem}`;
-                if (!isLate) await pause(0.05 * attempts);
-            }
+        const { machines, headers, requestTimeout: timeout } = this;
+        // One name that is slow to look up must not hold up the others.
+        await (this.addresses.length === 1 ? machines.lookUp() : machines.lookUpBriefly());
+        const { machine, json } = await greet(machines.all, headers, { timeout }).catch(async (/** @type {AggregateError} */ { errors }) => {
+            const busy = errors.find(({ outcome }) => outcome.reply?.retryAfter !== undefined);
+            if (busy) throw this.#failure(busy.outcome, busy.machine.address, false);
+            const problems = new Set(errors.map(({ machine, outcome }) => `${machine.address}: ${outcome.problem}`));
+            const other = machines.stopUsingNames() && (await greet(machines.all, headers, { timeout, isLastTry: true }).catch(() => {}));
+            if (other) return other;
+            throw new StarlingError("unreachable", `no server answers (${[...problems].join("; ")}). ${UNREACHABLE}`);
         });
-        const first = await Promise.any(greetings).catch(({ errors }) => {
-            throw new StarlingError("unreachable", `no server answers (${errors.join("; ")}). ${UNREACHABLE}`);
-        });
-        if (cluster && cluster !== first.cluster_id) {
-            const message = `${this.addresses[first.index]} is of cluster ${first.cluster_id}, and the client file of cluster ${cluster}: name the other one's client file`;
+        if (cluster && cluster !== json.cluster_id) {
+            const message = `${machine.address} is of cluster ${json.cluster_id}, and the client file of cluster ${cluster}: name the other one's client file`;
             throw new StarlingError("other-cluster", message);
         }
-        this.#current = first.index;
+        machines.prefer(machine);
         // Browsers would not let a page ask the others.
-        if (isNode) this.addresses = withMembers(this.addresses, first.members);
+        if (isNode) machines.know(withMembers(this.addresses, json.members));
     }
 
     /**
@@ -105,25 +102,22 @@ export class Servers {
     }
 
     /**
-     * Renews something at the first server that answers.
+     * Tries once to renew something.
      * @param {string} path
      * @param {string | undefined} body
-     * @param {number} seconds for each server
+     * @param {number} seconds for the answer
      * @returns {Promise<import("./clock.js").Moment>} when the request was sent that did it
+     * @throws {StarlingError} `late` if the server lives and has not answered in time
      */
     async hurry(path, body, seconds) {
-        let problem = "";
-        for (const _ of this.addresses) {
-            const [address, sent] = [this.#address, now()];
-            const outcome = await this.#attempt(address, path, this.#init("POST", { body }), seconds);
-            if (outcome.reply && !PASSING.has(outcome.reply.status)) {
-                this.#accepted(outcome.reply, address, false);
-                return sent;
-            }
-            problem = outcome.problem;
-            this.leave(address);
+        const [machine, sent] = [await this.machines.choose(), now()];
+        const { reply, problem, isLate, isSilent } = await attempt(machine, path, this.#init("POST", { body }), { seconds });
+        if (reply && !PASSING.has(reply.status)) {
+            this.#accepted(reply, machine.address, false);
+            return sent;
         }
-        throw new StarlingError("unreachable", problem);
+        this.machines.leave(machine);
+        throw new StarlingError(isLate && !isSilent ? "late" : "unreachable", problem, { retryAfter: reply?.retryAfter });
     }
 
     /**
@@ -140,64 +134,51 @@ export class Servers {
      * @param {string} path
      * @param {Request} request
      */
-    async #ask(method, path, { wait = 0, attempt = ATTEMPT, signal, ...content }) {
+    async #ask(method, path, { wait = 0, attempt: first = ATTEMPT, signal, ...content }) {
         const started = now();
-        const passed = () => since(started);
-        const init = this.#init(method, content);
-        let mayBeDone = false;
+        const remaining = () => wait + this.requestTimeout - since(started);
+        let init = this.#init(method, content);
+        let [limit, next, mayBeDone] = [Math.min(first, ATTEMPT), backoff(), false];
         for (let failures = 0; ; ) {
-            const left = Math.max(0, wait - passed());
-            const address = this.#address;
-            const seconds = left > WAIT ? WAIT : left + Math.min(attempt, ATTEMPT);
-            const send = () => this.#attempt(address, path, init, seconds, signal);
+            const machine = await this.machines.choose();
+            const left = Math.max(0, wait - since(started));
+            // A request that may have arrived must be repeated as it was. Any other one waits only for the time that is left.
+            if (failures && wait && !mayBeDone) init = { ...init, body: content.body?.replace(/,"timeout":[\d.e+-]+}$/, `,"timeout":${left}}`) };
+            const most = left > WAIT ? WAIT : Math.max(remaining(), left + (failures ? LAST_ATTEMPT : limit));
+            const send = () => attempt(machine, path, init, { seconds: Math.min(left + limit, most), most, signal });
             const outcome = await (left > 0 ? this.#waiting.take(send, signal) : send());
-            if (outcome.reply && !PASSING.has(outcome.reply.status)) return this.#accepted(outcome.reply, address, mayBeDone);
-            this.leave(address);
-            if (outcome.isLate && left > WAIT) continue;
-            failures++;
+            const { reply, isLate, isSilent } = outcome;
+            if (reply && isLater(reply.position, this.#position)) this.#position = reply.position;
+            if (reply && !PASSING.has(reply.status)) return this.#accepted(reply, machine.address, mayBeDone);
+            this.machines.leave(machine);
             mayBeDone ||= outcome.mayBeDone && method !== "GET";
+            if (isLate && !isSilent) {
+                if (left > WAIT) {
+                    // The request has only waited for a tuple.
+                    next = backoff();
+                    continue;
+                }
+                limit *= 2;
+            }
+            const count = this.machines.all.length;
             // Each server gets its chance, however long this process was held up.
-            if (passed() > wait + this.requestTimeout && failures >= this.addresses.length) throw this.#failure(outcome, address, mayBeDone);
-            // Another server may answer at once, and a new leader is found soon.
-            const rounds = Math.floor(failures / this.addresses.length);
-            if (failures % this.addresses.length === 0) await pause(Math.max(outcome.reply?.retryAfter ?? 0, Math.min(1, 0.05 * 2 ** rounds)), signal);
+            if (++failures < count && !reply && remaining() <= 0) continue;
+            const seconds = next(reply?.retryAfter, count);
+            const isLast = seconds >= remaining();
+            if (seconds) await pause(Math.max(0, Math.min(seconds, remaining())), signal);
+            if (isLast) throw this.#failure(outcome, machine.address, mayBeDone);
         }
-    }
-
-    /**
-     * The next request goes to another server, for this one was of no use.
-     * @param {string} [address]
-     */
-    leave(address = this.#address) {
-        // Unless another request has gone on already.
-        if (address !== this.#address) return;
-        for (let others = this.addresses.length; others > 0; others--) {
-            this.#current++;
-            if (!this.#pulse(this.#address).isSilent) return;
-        }
-    }
-
-    /** @param {string} address */
-    #pulse(address) {
-        let pulse = this.#pulses.get(address);
-        if (!pulse) {
-            // A browser asks only what the cluster answers to pages of other sites, too.
-            const [path, method] = isNode ? ["/livez", "GET"] : ["/v1/cluster", "HEAD"];
-            pulse = new Pulse(async (signal) => (await fetch(address + path, { method, headers: this.headers, signal })).body?.cancel());
-            this.#pulses.set(address, pulse);
-        }
-        return pulse;
     }
 
     /**
      * An event stream, piece by piece.
+     * @param {Machine} machine
      * @param {string} path
      * @param {AbortController} connection aborted when the server falls silent
      * @returns {AsyncGenerator<string>}
      */
-    async *stream(path, connection) {
-        const address = this.#address;
-        const pulse = this.#pulse(address);
+    async *stream(machine, path, connection) {
+        const { address, fetch, pulse } = machine;
         const forget = pulse.watch(() => connection.abort());
         try {
             const response = await fetch(address + path, { headers: this.headers, signal: connection.signal, redirect: "error" });
@@ -208,49 +189,11 @@ export class Servers {
                 yield piece;
             }
             // It stops, or a proxy ends what takes long.
-            this.leave(address);
+            this.machines.leave(machine);
         } catch (error) {
-            this.leave(address);
+            this.machines.leave(machine);
             throw error;
         } finally {
-            forget();
-        }
-    }
-
-    /**
-     * @param {string} address
-     * @param {string} path
-     * @param {RequestInit} init
-     * @param {number} seconds
-     * @param {AbortSignal} [signal]
-     * @returns {Promise<Outcome>}
-     */
-    async #attempt(address, path, init, seconds, signal) {
-        signal?.throwIfAborted();
-        const controller = new AbortController();
-        const stop = () => controller.abort();
-        const forget = onAbort(signal, stop);
-        const pulse = this.#pulse(address);
-        let late = "";
-        const giveUp = (/** @type {string} */ why) => {
-            late ||= why;
-            stop();
-        };
-        const unwatch = pulse.watch(() => giveUp("it has fallen silent"));
-        // If this process was held up, the answer may lie there: so it is looked for once more.
-        let end = later(seconds, () => (end = later(0.001, () => giveUp(`no answer within ${Math.round(seconds)} s`))));
-        try {
-            const reply = await read(await fetch(address + path, { ...init, signal: controller.signal, redirect: "error" }), controller.signal);
-            pulse.heard();
-            if (isLater(reply.position, this.#position)) this.#position = reply.position;
-            return { reply, problem: said(reply), mayBeDone: UNCLEAR.has(reply.status) };
-        } catch (error) {
-            signal?.throwIfAborted();
-            const problem = late || reason(error);
-            return { problem, isLate: late !== "", mayBeDone: problem !== "ECONNREFUSED" };
-        } finally {
-            end();
-            unwatch();
             forget();
         }
     }
@@ -262,9 +205,9 @@ export class Servers {
      * @param {boolean} mayBeDone by an earlier attempt
      */
     #accepted(reply, address, mayBeDone) {
-        const { status, json } = reply;
+        const { status, json, retryAfter } = reply;
         if (json && status < 300) return reply;
-        if (status !== 401) throw new StarlingError(json?.code ?? "unexpected", json ? said(reply) : `${address}: ${said(reply)}`, { status, mayBeDone });
+        if (status !== 401) throw new StarlingError(json?.code ?? "unexpected", json ? said(reply) : `${address}: ${said(reply)}`, { status, mayBeDone, retryAfter });
         const advice = this.headers.Authorization
             ? "sign in again with `starling login`, or get another token by `starling admin token create`"
             : "no token was shown: sign in with `starling login`, set STARLING_TOKEN, or call connect({ token })";
@@ -278,7 +221,8 @@ export class Servers {
      */
     #failure({ reply, problem }, address, mayBeDone) {
         const message = `no server of the cluster did this within ${this.requestTimeout} s; the last one, ${address}: ${problem}`;
-        if (mayBeDone) return new StarlingError("outcome-unknown", `${message}. It may have been done`, { status: reply?.status, mayBeDone });
-        return new StarlingError(reply?.json?.code ?? "unreachable", message, { status: reply?.status });
+        const details = { status: reply?.status, retryAfter: reply?.retryAfter, mayBeDone };
+        if (mayBeDone) return new StarlingError("outcome-unknown", `${message}. It may have been done`, details);
+        return new StarlingError(reply?.json?.code ?? "unreachable", message, details);
     }
 }

@@ -1,5 +1,6 @@
+import { backoff } from "./backoff.js";
 import { now, pause } from "./clock.js";
-import { isCode, StarlingError } from "./errors.js";
+import { isCode, retryAfterOf, StarlingError } from "./errors.js";
 import { Lease } from "./lease.js";
 import { PASSING } from "./replies.js";
 import { encode, encodeTuple } from "./values.js";
@@ -182,9 +183,9 @@ export class Session {
         for (const [sequence, again] of unclear) {
             // The take may wait at the cluster, or arrive there only now. So it is asked for its answer, and cancelled until that is there.
             const answer = this.#insist(again);
-            for (let isThere = false; !isThere; ) {
+            for (let isThere = false, next = backoff(); !isThere; ) {
                 await this.#insist(() => this.change("POST", `${this.#path}/cancel`, `{"sequence":${sequence}}`));
-                isThere = await Promise.race([answer.then(() => true), pause(0.1).then(() => false)]);
+                isThere = await Promise.race([answer.then(() => true), pause(0.1 + next()).then(() => false)]);
             }
             await this.#insist(() => this.release(sequence));
         }
@@ -196,12 +197,12 @@ export class Session {
      * @param {() => Promise<unknown>} request
      */
     async #insist(request) {
-        while (!this.lost.aborted) {
+        for (const next = backoff(); !this.lost.aborted; ) {
             try {
                 return void (await request());
             } catch (error) {
                 if (isAnswer(error)) return;
-                await pause(0.5);
+                await pause(next(retryAfterOf(error)));
             }
         }
     }

@@ -1,3 +1,4 @@
+import { backoff } from "./backoff.js";
 import { now, pause, since } from "./clock.js";
 import { isCode } from "./errors.js";
 import { WAIT } from "./servers.js";
@@ -65,7 +66,7 @@ export class Store {
     async change(method, path, body, { key, ...waiting } = {}) {
         if (key !== undefined) return await this.servers.ask(method, path, { body, headers: { "Idempotency-Key": key }, ...waiting });
         if (waiting.wait) return await this.#wait((session) => session.change(method, path, body, waiting), waiting.signal);
-        while (true) {
+        for (const next = backoff(); ; await pause(next(), waiting.signal)) {
             const session = await unlessAborted(Promise.resolve(this.shared()), waiting.signal);
             try {
                 return await session.change(method, path, body, waiting);
@@ -103,7 +104,7 @@ export class Store {
      * @returns {Promise<Hold | null>}
      */
     async hold(path, body, waiting) {
-        while (true) {
+        for (const next = backoff(); ; await pause(next(), waiting.signal)) {
             const session = await this.borrow(waiting.signal);
             try {
                 const held = await session.hold(path, body, waiting);

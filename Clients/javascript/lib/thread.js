@@ -1,69 +1,122 @@
 import { isNode } from "./addresses.js";
+import { backoff, waitFor } from "./backoff.js";
 import { steady } from "./clock.js";
+import { direct } from "./direct.js";
 
 /**
  * What is renewed: a path and body for `POST`, how often, and the code of the error that says that it is gone. `state` has when the last request was sent
- * that renewed it, as a `Moment`'s two numbers, and then whether it is gone.
+ * that renewed it, as a `Moment`'s two numbers, then whether it is gone, and until when this thread retries.
  * @typedef {{ id: number, path: string, body?: string, every: number, gone: string, state: Float64Array }} Renewed
- * @typedef {{ addresses?: string[], headers?: Record<string, string>, add?: Renewed, remove?: number, limit?: { id: number, seconds: number } }} Order
+ * @typedef {{ machines?: { address: string, ip?: string }[], headers?: Record<string, string>, add?: Renewed, remove?: number, limit?: { id: number, seconds: number } }} Order
+ * @typedef {{ address: string, ip?: string, fetch: import("./direct.js").Fetch, failed: number }} Machine `failed`: when it last failed
  * @typedef {{ post: (order: Order) => void, stop: () => void }} Thread
  */
 
 /**
- * Renews things for as long as the process lives, whatever its other threads compute.
+ * The thread's view of the cluster: it sends each attempt to the machine whose last failure is the oldest.
  * It uses nothing outside of itself, because its text is all that the thread gets: so it also works in programs that were bundled into one file.
  * @param {() => number} steady
+ * @param {typeof import("./backoff.js").waitFor} waitFor
+ * @param {(ip: string) => import("./direct.js").Fetch} [fetchAt] only in Node
+ */
+function renewer(steady, waitFor, fetchAt) {
+    /** Milliseconds by which a machine that was silent waits longer for its next turn than one that refused. */
+    const silence = 5000;
+    /** @type {Machine[]} */
+    let machines = [];
+    /** @type {Record<string, string> | undefined} */
+    let headers;
+    return {
+        /** @param {Order} order */
+        introduce(order) {
+            if (!order.machines) return;
+            headers = order.headers;
+            machines = order.machines.map(({ address, ip }) => {
+                const known = machines.find((machine) => machine.address === address && machine.ip === ip);
+                return known ?? { address, ip, fetch: ip && fetchAt ? fetchAt(ip) : fetch, failed: 0 };
+            });
+        },
+        count: () => machines.length,
+        /**
+         * @param {Renewed} thing
+         * @param {number} milliseconds for the answer
+         * @returns {Promise<{ isDone?: boolean, isAnswered?: boolean, isLate?: boolean, retryAfter?: number }>}
+         */
+        async attempt({ path, body, gone, state }, milliseconds) {
+            const machine = machines.reduce((best, other) => (other.failed < best.failed ? other : best));
+            const { address, fetch } = machine;
+            const [sent, stop] = [[Date.now(), steady()], new AbortController()];
+            const timer = setTimeout(() => stop.abort(), milliseconds);
+            try {
+                const init = { method: "POST", body, headers: { ...headers, ...(body && { "Content-Type": "application/json" }) } };
+                const response = await fetch(address + path, { ...init, signal: stop.signal, redirect: "error" });
+                const answer = await response.json().catch(() => undefined);
+                if (answer && response.ok) state.set(sent);
+                else if (answer?.code === gone) state[2] = 1;
+                else {
+                    machine.failed = steady();
+                    return { isAnswered: true, retryAfter: waitFor(response.status, response.headers.get("Retry-After"), answer) };
+                }
+                return { isDone: true, isAnswered: true };
+            } catch {
+                machine.failed = steady() + (stop.signal.aborted ? silence : 0);
+                return { isLate: stop.signal.aborted };
+            } finally {
+                clearTimeout(timer);
+            }
+        },
+    };
+}
+
+/**
+ * Renews things for as long as the process lives, whatever its other threads compute. Like `renewer`, it uses nothing outside of itself.
+ * @param {() => number} steady
+ * @param {typeof import("./backoff.js").backoff} backoff
+ * @param {ReturnType<typeof renewer>} cluster
  * @param {(receive: (order: Order) => void) => void} listen
  * @param {(news: { id: number, state: Float64Array }) => void} tell
  */
-function renewAll(steady, listen, tell) {
+function renewAll(steady, backoff, cluster, listen, tell) {
     /** @type {Map<number, any>} timers */
     const timers = new Map();
     /** @type {Map<number, number>} */
     const ends = new Map();
-    /** @type {string[]} */
-    let addresses = [];
-    /** @type {Record<string, string>} */
-    let headers = {};
-    let current = 0;
+    // Until a server has answered, this thread may lack a proxy or a certificate authority that the main thread has.
+    let hasReached = false;
+    /** Milliseconds that the last renewal took. */
+    let latency = 0;
 
     /** @param {Renewed} thing */
     async function renew(thing) {
-        const { id, path, body, every, gone, state } = thing;
-        const began = steady();
-        if (began > (ends.get(id) ?? Infinity)) return;
-        // The next one begins in time, also if no server answers.
-        timers.set(id, setTimeout(() => renew(thing), every * 1000));
-        while (timers.has(id) && steady() - began < every * 1000) {
-            const [address, sent] = [addresses[current % addresses.length], [Date.now(), steady()]];
-            const stop = new AbortController();
-            const timer = setTimeout(() => stop.abort(), Math.min(1200, every * 500));
-            try {
-                const response = await fetch(address + path, {
-                    method: "POST",
-                    body,
-                    headers: { ...headers, ...(body && { "Content-Type": "application/json" }) },
-                    signal: stop.signal,
-                    redirect: "error",
-                });
-                const answer = await response.json();
-                if (response.ok) state.set(sent);
-                else if (answer.code === gone) state[2] = 1;
-                else throw answer;
-                if (timers.has(id)) tell({ id, state });
-                return;
-            } catch {
-                // Another server may answer, or the same one when there is a leader again.
-                if (address === addresses[current % addresses.length]) current++;
-                await new Promise((resolve) => setTimeout(resolve, 50));
-            } finally {
-                clearTimeout(timer);
+        const { id, every, state } = thing;
+        const next = backoff();
+        const retryFor = (/** @type {number} */ milliseconds) => {
+            // The margin covers the moment until the next attempt begins.
+            state[3] = hasReached && milliseconds ? steady() + milliseconds + 1000 : 0;
+            if (timers.has(id)) tell({ id, state });
+        };
+        // The time for an answer adapts to a slow server, which takes up to 4 s.
+        const longest = 4800;
+        let limit = Math.min(Math.max(Math.min(1200, every * 500), 1.5 * latency), longest);
+        while (timers.has(id) && steady() <= (ends.get(id) ?? Infinity)) {
+            const began = steady();
+            retryFor(limit);
+            const { isDone, isAnswered = false, isLate, retryAfter } = await cluster.attempt(thing, limit);
+            hasReached ||= isAnswered;
+            if (isDone) {
+                latency = steady() - began;
+                if (timers.has(id)) timers.set(id, setTimeout(() => renew(thing), Math.max(1, began + every * 1000 - steady())));
+                return retryFor(0);
             }
+            if (isLate) limit = Math.min(2 * limit, longest);
+            const milliseconds = 1000 * next(retryAfter, cluster.count());
+            retryFor(milliseconds + 1);
+            await new Promise((resolve) => setTimeout(resolve, Math.min(milliseconds, 2 ** 31 - 1)));
         }
     }
 
     listen((order) => {
-        ({ addresses = addresses, headers = headers } = order);
+        cluster.introduce(order);
         if (order.remove !== undefined) {
             clearTimeout(timers.get(order.remove));
             timers.delete(order.remove);
@@ -97,7 +150,8 @@ export async function startThread(hear, fail) {
 async function startInNode(hear, fail) {
     const { Worker } = await import("node:worker_threads");
     const start = `const { parentPort: port } = require("node:worker_threads");
-        (${renewAll})(${steady}, (receive) => port.on("message", receive), (news) => port.postMessage(news));`;
+        const fetchAt = (ip) => (${direct})(require("node:http"), require("node:https"), require("node:zlib"))(ip);
+        (${renewAll})(${steady}, ${backoff}, (${renewer})(${steady}, ${waitFor}, fetchAt), (receive) => port.on("message", receive), (news) => port.postMessage(news));`;
     // Its own flags, such as `--input-type=module`, are not for this text.
     const worker = new Worker(start, { eval: true, execArgv: [], name: "starling" });
     worker.on("message", hear).on("error", fail).on("exit", fail);
@@ -110,7 +164,8 @@ async function startInNode(hear, fail) {
  * @param {() => void} fail
  */
 function startInBrowser(hear, fail) {
-    const start = `(${renewAll})(${steady}, (receive) => { onmessage = ({ data }) => receive(data); }, (news) => postMessage(news));`;
+    const start = `(${renewAll})(${steady}, ${backoff}, (${renewer})(${steady}, ${waitFor}),
+        (receive) => { onmessage = ({ data }) => receive(data); }, (news) => postMessage(news));`;
     const address = URL.createObjectURL(new Blob([start], { type: "text/javascript" }));
     const worker = new Worker(address, { name: "starling" });
     worker.onmessage = ({ data }) => hear(data);

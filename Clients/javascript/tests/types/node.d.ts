@@ -9,6 +9,13 @@ declare const process: {
     removeListener(event: "SIGTERM", listener: () => void): void;
     listenerCount(event: "SIGTERM"): number;
 };
+declare module "node:dns" {
+    const dns: { lookup(hostname: string, options: { all: true }, done: (error: unknown, found: { address: string; family: number }[]) => void): void };
+    export default dns;
+}
+declare module "node:http";
+declare module "node:https";
+declare module "node:zlib";
 declare module "node:fs/promises" {
     export function readFile(path: string, encoding: "utf8"): Promise<string>;
 }

@@ -1,0 +1,59 @@
+import { later } from "./clock.js";
+import { read, reason, said } from "./replies.js";
+import { onAbort } from "./signals.js";
+
+/** The request may have been done, for all that the one who answers knows. */
+const UNCLEAR = new Set([502, 504]);
+/** Errors that end a request before it is sent. */
+const UNSENT = new Set(["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN"]);
+
+/**
+ * `isLate`: no answer came in time, or the server fell silent (`isSilent`).
+ * @typedef {{ reply?: import("./replies.js").Reply, problem: string, isLate?: boolean, isSilent?: boolean, mayBeDone: boolean }} Outcome
+ */
+
+/**
+ * Sends a request once. It has ended when this returns, so its next attempt is the only copy.
+ * @param {import("./machines.js").Machine} machine
+ * @param {string} path
+ * @param {RequestInit} init
+ * @param {{ seconds: number, most?: number, signal?: AbortSignal }} limits
+ *     `seconds`: the time for an answer. A slow link gets more while large bodies are under way, but not more than `most` in all
+ * @returns {Promise<Outcome>}
+ */
+export async function attempt({ address, fetch, pulse }, path, init, { seconds, most = seconds, signal }) {
+    signal?.throwIfAborted();
+    const controller = new AbortController();
+    const stop = () => controller.abort();
+    const forget = onAbort(signal, stop);
+    let [late, isSilent, isArriving] = ["", false, false];
+    const giveUp = (/** @type {string} */ why) => {
+        late ||= why;
+        stop();
+    };
+    const bytes = typeof init.body === "string" ? init.body.length : 0;
+    const unwatch = pulse.watch(() => ((isSilent = true), giveUp("it has fallen silent")), bytes);
+    let given = Math.max(seconds, Math.min(most, seconds + pulse.sendingTime));
+    const expire = () => {
+        const more = isArriving ? Math.min(seconds, most - given) : 0;
+        isArriving = false;
+        given += Math.max(more, 0);
+        // If this process was held up, the answer may lie there: so it is looked for once more.
+        end = more > 0 ? later(more, expire) : later(0.001, () => giveUp(`no answer within ${Math.round(given)} s`));
+    };
+    let end = later(given, expire);
+    try {
+        const response = await fetch(address + path, { ...init, signal: controller.signal, redirect: "error" });
+        const reply = await read(response, controller.signal, () => ((isArriving = true), pulse.heard()));
+        pulse.heard();
+        return { reply, problem: said(reply), mayBeDone: UNCLEAR.has(reply.status) };
+    } catch (error) {
+        signal?.throwIfAborted();
+        const problem = late || reason(error);
+        return { problem, isLate: late !== "", isSilent, mayBeDone: !UNSENT.has(problem) };
+    } finally {
+        end();
+        unwatch();
+        forget();
+    }
+}

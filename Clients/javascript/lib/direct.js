@@ -1,0 +1,67 @@
+/** @typedef {(url: string, init: RequestInit) => Promise<Response>} Fetch */
+
+/**
+ * Node's `fetch` shares its connections among all addresses of a name, so a client could neither notice nor avoid a dead one.
+ * This returns a function that makes a `fetch` for one IP address, which sends the URL's name in `Host` and checks the certificate against it.
+ * It uses nothing outside of itself, because `thread.js` sends its text to a thread.
+ * @param {any} http `node:http`
+ * @param {any} https `node:https`
+ * @param {any} zlib `node:zlib`
+ * @returns {(ip: string) => Fetch}
+ */
+export function direct(http, https, zlib) {
+    /** @param {any} incoming */
+    function response(incoming) {
+        const { statusCode: status, headers } = incoming;
+        if (status >= 300 && status < 400) throw new Error("unexpected redirect");
+        let body = incoming;
+        if (headers["content-encoding"] === "gzip") {
+            body = incoming.pipe(zlib.createGunzip());
+            incoming.on("error", (/** @type {Error} */ error) => body.destroy(error));
+        }
+        const pieces = body[Symbol.asyncIterator]();
+        const stream = new ReadableStream({
+            async pull(controller) {
+                const { done, value } = await pieces.next();
+                if (done) controller.close();
+                else controller.enqueue(value);
+            },
+            // A complete answer leaves its connection usable.
+            cancel: () => void (incoming.complete ? incoming.resume() : incoming.destroy()),
+        });
+        return new Response(status === 204 || status === 205 ? null : stream, { status, headers });
+    }
+
+    return (ip) => {
+        // Idle connections stay as long as those of `fetch`.
+        const options = { keepAlive: true, timeout: 4000 };
+        const [plain, secure] = [new http.Agent(options), new https.Agent(options)];
+        return (text, { method, headers, body, signal }) =>
+            new Promise((resolve, reject) => {
+                const url = new URL(text);
+                const isSecure = url.protocol === "https:";
+                const outgoing = (isSecure ? https : http).request({
+                    agent: isSecure ? secure : plain,
+                    host: ip,
+                    port: url.port || undefined,
+                    servername: url.hostname.replace(/\.$/, ""),
+                    method,
+                    path: url.pathname + url.search,
+                    headers: { Host: url.host, "Accept-Encoding": "gzip", ...headers },
+                });
+                const stop = () => outgoing.destroy();
+                signal?.addEventListener("abort", stop);
+                outgoing.on("close", () => signal?.removeEventListener("abort", stop));
+                outgoing.on("error", (/** @type {Error} */ cause) => reject(new TypeError("fetch failed", { cause })));
+                outgoing.on("response", (/** @type {any} */ incoming) => {
+                    try {
+                        resolve(response(incoming));
+                    } catch (error) {
+                        outgoing.destroy(error);
+                    }
+                });
+                if (signal?.aborted) stop();
+                else outgoing.end(body);
+            });
+    };
+}
