@@ -20,7 +20,7 @@ struct PushTests {
 
     /// Gives the body a server, and what alice and bob have on their phones. Bob has done nothing yet.
     private func withPhones(
-        _ receiver: Receiver, store: InMemoryTupleStore = InMemoryTupleStore(),
+        _ receiver: Receiver, store: any SharedTupleStore = InMemoryTupleStore(),
         _ body: (_ alice: Application, _ bob: Application) async throws -> Void
     ) async throws {
         try await withServer(store: store, configured: { Self.configure(&$0, receiver) }) { client in
@@ -191,6 +191,18 @@ struct PushTests {
         }
         let texts = try receiver.requests.map(device.read)
         #expect(texts.count == 4 && !texts.contains { $0.contains("@alice one") }, "\(texts)")
+    }
+
+    @Test("a notification is pushed once, although the cluster is too busy at first to record that")
+    func busyCluster() async throws {
+        let (receiver, store) = (try await Receiver.start { _, _ in .init(201) }, BusyStore())
+        try await withPhones(receiver, store: store) { alice, bob in
+            _ = try await subscribe(alice, PushDevice())
+            store.refuse(#""done""#, times: 2)
+            try await post("@alice one", by: bob)
+            try await waitUntilDone(1, store.whole)
+            #expect(store.refused == 2 && receiver.requests.count == 1)
+        }
     }
 
     @Test("a service that is busy gets it again, and one that knows the device no more nothing else")

@@ -33,6 +33,8 @@ struct FakeCluster: ClusterView {
     var hasSecurePages = false
     var publicAddress: String?
     var waiting: [String: [WaitingCommand]] = [:]
+    /// How many of a, b and c are members.
+    var count = 3
     let actions = FakeActions()
 
     func snapshot() async -> ClusterStatus {
@@ -48,6 +50,7 @@ struct FakeCluster: ClusterView {
         for i in 0..<2 { (status.members[i].term, status.members[i].commitIndex) = (Term(3), LogIndex(41 + UInt64(i))) }
         (status.members[1].trailsBy, status.members[1].roundTripMilliseconds) = (0, 0.25)
         status.members[2].trailsBy = 12_345
+        status.members.removeLast(3 - count)
         status.commitLatency = [.init(percent: 50, milliseconds: 0.5), .init(percent: 99.9, milliseconds: 2)]
         (status.events, status.time, status.isTimeCertain) = (events, 1_700_000_000_000, isTimeCertain)
         (status.tuples, status.joining, status.recentSeconds) = (7, joining, recentSeconds)
@@ -119,7 +122,7 @@ func withServer(
 /// Whether a server can read all that it has.
 private func isWhole(_ store: any SharedTupleStore) -> Bool {
     if let store = store as? BreakableStore { return !store.isBroken.withLock { $0 } }
-    return store is InMemoryTupleStore
+    return store is InMemoryTupleStore || store is BusyStore
 }
 
 /// Waits until something that happens in another task holds; fails the test after a minute.

@@ -134,11 +134,11 @@ struct ClaimTests {
         #expect(await turns(finished).isEmpty)
     }
 
-    @Test("Work that failed is tried again until the patience ends")
+    @Test("Work that failed is tried again less and less often, until the patience ends")
     func patience() async throws {
-        #expect(await turns(TestMicroblog(), answers: [false, false, true]) == [0, 5, 10])
+        #expect(await turns(TestMicroblog(), answers: [false, false, true]) == [0, 5, 15])
         let never = Array(repeating: false, count: 100)
-        #expect(await turns(TestMicroblog(), within: 20, answers: never) == [0, 5, 10, 15])
+        #expect(await turns(TestMicroblog(), within: 80, answers: never) == [0, 5, 15, 30, 50, 70])
         // The time counts from when another server last had the claim.
         let test = TestMicroblog()
         #expect(try await claims(test).other.take(for: .seconds(33)))

@@ -11,6 +11,8 @@ private struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
         /// The next stream of posts begins too far back.
         let hasForgotten = Mutex(false)
         let isGone = Mutex(false)
+        /// How many of the index's next streams are refused as `busy`.
+        let busyStreams = Mutex(0)
         /// What a question is answered that needs all that the cluster has, and how often it was.
         let trouble = Mutex<(code: Failure.Code?, count: Int)>((nil, 0))
         /// The next question for what was changed since some time is not answered.
@@ -37,6 +39,12 @@ private struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
         matching template: Template?, in space: String, after position: Position?
     ) async throws(Failure) -> EventStream {
         if counter.isGone.withLock({ $0 }) { throw Failure(.noLeader, "the cluster is gone") }
+        let isBusy = counter.busyStreams.withLock { left in
+            guard template == nil, left > 0 else { return false }
+            left -= 1
+            return true
+        }
+        if isBusy { throw Failure(.busy, "too many subscriptions") }
         let hasForgotten = counter.hasForgotten.withLock { hasForgotten in
             defer { if template != nil { hasForgotten = false } }
             return hasForgotten && template != nil
@@ -89,6 +97,22 @@ struct FollowingTests {
             try await eventually("post \(number) is in it") { blog.accounts.counts(of: "a").posts == number }
         }
         #expect(store.loads == 1)
+    }
+
+    @Test("is not made anew because a busy server refuses a stream for a moment")
+    func busy() async throws {
+        let store = InterruptingStore(InMemoryTupleStore())
+        let blog = Microblog(store: store)
+        let following = Task { await blog.index.follow(store) }
+        defer { following.cancel() }
+        try await eventually("the index is there") { blog.index.isReady }
+        // The stream of posts ends after the first one, and the second one needs a new stream.
+        store.counter.busyStreams.withLock { $0 = 1 }
+        for number in 1...2 {
+            _ = try await store.write(Post.tuple(user: "a", topic: "t", message: "\(number)"), to: "blog", key: nil)
+            try await eventually("post \(number) is in it") { blog.accounts.counts(of: "a").posts == number }
+        }
+        #expect(store.loads == 1 && store.counter.busyStreams.withLock { $0 } == 0)
     }
 
     @Test("is shown as it was while it cannot be made anew")

@@ -116,15 +116,18 @@ final class DeliveryRound: Sendable {
         var confirmed: ContinuousClock.Instant
         /// When the next write may begin after a failed one.
         var pause = ContinuousClock.now
+        var pauses = BackOff(from: .milliseconds(500), upTo: .seconds(1))
+        /// Whether the last write failed. Everything that is sent without a record would be sent again by the next courier.
+        var isUnrecorded = false
         /// When something happened last.
         var latest = ContinuousClock.now
-        /// Since when this server stops.
-        var stopping: ContinuousClock.Instant?
+        /// Why and since when the round ends. It first waits for its errands, and records them.
+        var ending: (reason: End, since: ContinuousClock.Instant)?
         var reach = SilentHosts()
     }
 
     private func begin(_ state: inout State) -> [Courier.Errand] {
-        guard state.stopping == nil else { return [] }
+        guard state.ending == nil, !state.isUnrecorded else { return [] }
         for errand in state.courier.begin(at: clock.now, federation) {
             if runner.turns.isPrompt(errand.host) {
                 state.waiting.prompt.append(errand)
@@ -162,10 +165,10 @@ final class DeliveryRound: Sendable {
         let now = ContinuousClock.now
         if now - state.confirmed >= Self.patience { return .lost }
         guard state.writing == nil, now >= state.pause else { return nil }
-        if let since = state.stopping {
+        if let (reason, since) = state.ending {
             guard state.underWay == 0 || now - since >= DeliveryLimits.grace else { return nil }
-            try? await claim.release()
-            return .stopped
+            if reason == .stopped { try? await claim.release() }
+            return reason
         }
         if state.reach.isCutOff(at: now) {
             try? await claim.release()
@@ -191,7 +194,7 @@ final class DeliveryRound: Sendable {
             hear(act)
         case .news(.removed(let act)): state.courier.remove(act)
         case .news(.heard(let host)): state.courier.hear(from: host)
-        case .newsEnded: return .behind
+        case .newsEnded: state.ending = state.ending ?? (.behind, .now)
         case .finished(let errand, let outcome):
             state.underWay -= 1
             state.reach.note(errand.host, outcome, at: .now)
@@ -201,11 +204,12 @@ final class DeliveryRound: Sendable {
             state.courier.recorded(isOurs == true)
             if isOurs == true, let began = state.writing {
                 state.confirmed = began
+                state.pauses.reset()
             } else {
-                state.pause = .now + .milliseconds(500)
+                state.pause = .now + state.pauses.next()
             }
-            state.writing = nil
-        case .stop: state.stopping = .now
+            (state.writing, state.isUnrecorded) = (nil, isOurs != true)
+        case .stop: state.ending = (.stopped, .now)
         }
         return nil
     }

@@ -96,12 +96,17 @@ struct ErrandRunner: Sendable {
         for person in people {
             let found = await client.find(PersonSearch(refreshing: person, now: microblog.clock.now), at: site)
             if found.isSilent { outcome = .silence }
-            // Some servers answer 404 for a while. That does not mean that the person is gone.
-            if let person = found.person {
-                try? await federation.remember(person)
-            } else if found.isGone {
-                try? await federation.forget(person.id)
-            }
+            do {
+                // Some servers answer 404 for a while. That does not mean that the person is gone.
+                if let person = found.person {
+                    try await federation.remember(person)
+                } else if found.isGone {
+                    try await federation.forget(person.id)
+                }
+            } catch let failure as Failure where [.busy, .noLeader, .outcomeUnknown].contains(failure.code) {
+                // Try again later. Otherwise the act would go to the old inbox once more, and be given up.
+                outcome = .silence
+            } catch {}
         }
         return outcome
     }

@@ -72,11 +72,16 @@ extension FederationHTTP {
         let runner = ErrandRunner(
             microblog: microblog, site: site, http: inboxes, client: client, turns: deliveryTurns, documents: documents,
             refusals: refusals)
-        var claimed = claimed
+        var (claimed, pauses) = (claimed, BackOff())
         while true {
             let round = DeliveryRound(microblog, claim, since: claimed, runner) { mentions.look(for: $0, at: site) }
             let end = await round.run()
             guard end == .behind else { return end }
+            // Each round reads all acts, and a busy server may end the news again at once.
+            guard (try? await Task.sleep(for: pauses.next())) != nil else {
+                try? await claim.release()
+                return .stopped
+            }
             claimed = .now
             guard (try? await claim.renew(for: DeliveryRound.lease)) == true else { return .lost }
         }

@@ -88,7 +88,11 @@ final class MentionSearch: Sendable {
                     return (result, !result.isSilent)
                 }
                 if let person = result?.person {
-                    try? await microblog.federation.remember(person, telling: post.act)
+                    let stored: Void? = try? await BackOff.whileBusy {
+                        try await microblog.federation.remember(person, telling: post.act)
+                    }
+                    // Only this write makes the post go to that person.
+                    if stored == nil { silent.append(name) }
                 } else if result?.isSilent ?? true {
                     silent.append(name)
                 }

@@ -27,7 +27,7 @@ extension CertificateRenewal {
             try? await claim.release()
             throw error
         }
-        try await claim.release()
+        try await BackOff.whileBusy { try await claim.release() }
     }
 
     private mutating func order(insteadOf shared: SharedCertificate?, at now: UInt64) async throws {
@@ -52,24 +52,28 @@ extension CertificateRenewal {
                 "there is no new certificate for \(name): \(error). Port 80 of \(name) must lead to the servers, which try again by themselves"
             )
             attempts.fail(error.description, at: microblog.clock.now, pause: error.pause)
-            try await site.remember(attempts, for: name)
+            // The other servers must keep the pause that the authority asks for.
+            try await BackOff.whileBusy { try await site.remember(attempts, for: name) }
             return try note(error.description)
         }
         logger.notice("\(settings.authority) has issued a certificate for \(name)")
         // If one of these fails, the other is enough to keep the certificate.
         do { try write(certificate) } catch { report("\(error)") }
         // Another server may have passed the old one on again, to new members.
-        try await share(certificate, isNew: true)
+        try await BackOff.whileBusy { [self] in try await share(certificate, isNew: true) }
         let lifetime = certificate.notValidAfter.timeIntervalSince(certificate.notValidBefore)
         attempts.succeed(at: microblog.clock.now, validFor: UInt64(max(0, lifetime) * 1_000))
-        try await site.remember(attempts, for: name)
+        try await BackOff.whileBusy { try await site.remember(attempts, for: name) }
     }
 
     private func certificate() async throws(AuthorityProblem) -> PageCertificate {
         var order = CertificateOrder(
             at: settings.authority, by: AuthorityAccount(ofServer: settings.keys.secretKey), email: settings.email,
             pause: settings.pause, send: settings.send
-        ) { [site = microblog.site] token, text in try await site.share(text, toChallenge: token) }
+        ) { [site = microblog.site] token, text in
+            // Authorities allow few attempts, so a busy moment must not waste one.
+            try await BackOff.whileBusy { try await site.share(text, toChallenge: token) }
+        }
         // Old links lead to the new name, and browsers check the certificate for the old one first.
         let former = Set(microblog.site.knownAddresses.compactMap { PublicAddress($0) }.filter(\.isSecure).map(\.name))
         return try await order.certificate(for: settings.name, and: former.subtracting([settings.name]).sorted())

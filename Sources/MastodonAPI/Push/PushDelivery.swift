@@ -106,7 +106,9 @@ package final class PushDelivery: Sendable {
                         let postponed = PostponedPush(of: push.user, to: push.subscription, number, due: due)
                         return try await self.notifications.postpone(postponed, after: claim)
                     }
-                    return try await claim.finish(rememberedFor: Self.memory)
+                    if try await claim.finish(rememberedFor: Self.memory) { return true }
+                    // The claim has expired while the cluster was busy. Other servers must learn of the message all the same.
+                    return try await claim.skip(rememberedFor: Self.memory)
                 }
             }
         }
@@ -160,7 +162,9 @@ package final class PushDelivery: Sendable {
             let attempted = postponed.attempted(until: self.microblog.clock.now + Self.milliseconds(Self.lease))
             return try await self.notifications.replace(postponed, by: attempted) ? attempted : nil
         } record: { attempted, due in
-            try await self.notifications.replace(attempted, by: due.map(attempted.postponed(until:)))
+            try await BackOff.whileBusy {
+                try await self.notifications.replace(attempted, by: due.map(attempted.postponed(until:)))
+            }
         }
     }
 

@@ -13,6 +13,9 @@ package struct Claim: Sendable {
         case done
     }
 
+    /// The longest pause after failed attempts, in turns.
+    private static let longestTurns = 4
+
     private let key: [Value]
     private let space: String
     private let database: BlogDatabase
@@ -61,14 +64,14 @@ package struct Claim: Sendable {
         return await work()
     }
 
-    /// Records that the work is done, so that no other server does it again.
+    /// Records that the work is done, so that no other server does it again. Waits while the cluster is busy.
     /// - steps: run together with this, or not at all.
     /// - Returns: false if the claim had expired, so that another server may have done it, too.
     @discardableResult
     package func finish(
         rememberedFor lease: Duration, _ steps: [Transaction.Step] = []
     ) async throws(Failure) -> Bool {
-        try await write(.done, lease, if: isOurs, steps)
+        try await BackOff.whileBusy { () async throws(Failure) in try await write(.done, lease, if: isOurs, steps) }
     }
 
     /// Records that there is nothing to do, without a claim.
@@ -111,7 +114,7 @@ package struct Claim: Sendable {
     /// Does the work when no server has claimed it. Servers take turns, so that the next one does it only if the first is gone.
     /// - Parameters:
     ///   - servers: the number of servers that look before this one.
-    ///   - turn: the time between the looks of two servers, and between two looks of one server.
+    ///   - turn: the time between the looks of two servers, and between two looks of one server. It grows while this server's attempts fail.
     ///   - patience: how long to go on after another server last had the claim. It must be shorter than the time for which finished work is
     ///     remembered. Otherwise the work could be done twice.
     ///   - failed: called if this server cannot find out the state. It tries again at its next turn.
@@ -121,16 +124,22 @@ package struct Claim: Sendable {
         failed: (Failure) -> Void = { _ in }, _ work: () async -> Bool
     ) async where Time.Duration == Duration {
         var end = clock.now.advanced(by: patience)
-        var rest = turn * servers
+        var (rest, failures) = (turn * servers, 0)
         while (try? await clock.sleep(for: rest)) != nil, clock.now < end {
-            rest = turn
             do throws(Failure) {
                 switch try await state() {
                 case .done: return
-                case .claimed: end = clock.now.advanced(by: patience)
-                case .free: if await work() { return }
+                case .claimed: (end, failures) = (clock.now.advanced(by: patience), 0)
+                case .free:
+                    if await work() { return }
+                    failures += 1
                 }
-            } catch { failed(error) }
+            } catch {
+                failed(error)
+                failures += 1
+            }
+            // Thousands of notifications may wait here, and each attempt is a write.
+            rest = turn * min(max(1, failures), Self.longestTurns)
         }
     }
 }

@@ -8,6 +8,8 @@ extension BlogDatabase {
     private static let keptAbove = 20
     /// Thousands may like a post, and each lease costs a write.
     private static let keptFacts = 100
+    /// How long renewals are repeated while the cluster is busy. A request waits for them.
+    private static let busyTime = Duration.seconds(5)
 
     /// Keeps a post from elsewhere for a year, because somebody here answered or marked it. Does nothing for other posts.
     /// - withThread: whether to keep the posts above it, too. An answer would be hard to understand without them.
@@ -44,7 +46,10 @@ extension BlogDatabase {
         await withTaskGroup(of: Void.self) { group in
             for (id, space, lease) in tuples {
                 group.addTask { [server] in
-                    _ = try? await server.renew(id, in: space, lease: .milliseconds(lease))
+                    // Without the renewal, a post that somebody answered or bookmarked would expire after two weeks.
+                    _ = try? await BackOff.whileBusy(for: Self.busyTime) {
+                        try await server.renew(id, in: space, lease: .milliseconds(lease))
+                    }
                 }
             }
         }

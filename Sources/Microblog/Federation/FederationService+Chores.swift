@@ -7,13 +7,16 @@ extension FederationService {
     /// Runs until the task is cancelled: makes the key and names the cluster after federation was turned on, tells followers after it was turned off,
     /// and keeps the numbers of people, posts and marks within their limits.
     func run() async {
-        var nextTidying = ContinuousClock.now
+        var (nextTidying, pauses) = (ContinuousClock.now, BackOff(from: .seconds(1), upTo: .seconds(4)))
         while !Task.isCancelled {
             guard index.isCurrent, let setting else {
                 await waitForSetting()
                 continue
             }
-            try? await doChores()
+            do {
+                try await doChores()
+                pauses.reset()
+            } catch { try? await Task.sleep(for: pauses.next()) }
             if ContinuousClock.now >= nextTidying, (try? await tidy(at: clock.now)) != nil {
                 nextTidying = .now + .seconds(600)
             }

@@ -15,6 +15,11 @@ extension FederationService {
         for attempt in 0..<8 {
             var steps = NumberedSteps()
             let known = try await self.steps(toRemember: person, in: &steps, isLinked: isLinked(person.name))
+            // A replaced tuple keeps its lease, which began when the person was stored. Renew it first: after an error, callers write the act again.
+            if let known, !isLinked(person.name) {
+                let lease = Timeout.milliseconds(FederationLimits.personMilliseconds)
+                _ = try await server.renew(known, in: FederationSpaces.people, lease: lease)
+            }
             if let post, [.post, .edit].contains(post.action), setting?.state == .on {
                 var act = OutgoingAct(post.action, by: post.person, isByServer: true, object: post.object)
                 act.to = [person.name]
@@ -25,11 +30,6 @@ extension FederationService {
             } catch let failure as Failure where failure.code == .statementFailed && attempt < 7 {
                 // Another server stored the same person.
                 continue
-            }
-            // A replaced tuple keeps its lease, which began when the person was stored.
-            if let known, !isLinked(person.name) {
-                let lease = Timeout.milliseconds(FederationLimits.personMilliseconds)
-                _ = try await server.renew(known, in: FederationSpaces.people, lease: lease)
             }
             return
         }

@@ -12,10 +12,15 @@ extension BlogIndex {
     /// Builds the index, and keeps it up to date until the task is cancelled. After a failure it starts again, and the old index stays in use.
     package func follow(_ store: any SharedTupleStore) async {
         let (shared, store) = (store, store.acting(as: .user(BlogSpaces.server)))
+        var pauses = BackOff(from: .milliseconds(200), upTo: .seconds(1))
         while !Task.isCancelled {
+            var loading: (start: ContinuousClock.Instant, end: ContinuousClock.Instant)?
             do {
                 let (start, isComplete) = try await beginning(of: store)
+                let began = ContinuousClock.now
                 adopt(try await load(shared), isComplete: isComplete)
+                // An index that was built without a leader is meant to be replaced soon.
+                if isComplete { loading = (began, .now) } else { pauses.reset() }
                 progress.begin(at: start, of: Self.spaces, isComplete: isComplete)
                 try await listen(store, from: start, isComplete: isComplete)
             } catch let failure as Failure where failure.code == .notAllowed {
@@ -23,10 +28,17 @@ extension BlogIndex {
                 progress.complete()
             } catch {}
             progress.end()
-            // Without a cluster, each attempt fails at once.
-            try? await Task.sleep(for: .milliseconds(200))
+            if let loading, ContinuousClock.now - loading.end > Self.steadyTime { pauses.reset() }
+            // Without a cluster, each attempt fails at once. And under load, a server must not spend more than half of its time on loading.
+            let next = ContinuousClock.now + pauses.next()
+            try? await Task.sleep(until: loading.map { max(next, $0.end + ($0.end - $0.start)) } ?? next)
         }
     }
+
+    /// After an index has followed the changes for this time, a failure has nothing to do with earlier ones.
+    private static let steadyTime = Duration.seconds(10)
+    /// How long a busy server may refuse a stream before everything is read again. Meanwhile, the index does not learn of sessions that end.
+    private static let busyTime = Duration.seconds(1)
 
     /// Waits for a change to reach the index, for a fifth of a second at most: a tuple that is removed at once never arrives.
     /// - Returns: whether the condition holds.
@@ -85,8 +97,9 @@ extension BlogIndex {
                 // then does the blob store hear which pictures are needed.
                 group.addTask { [self] in
                     // The request itself waits for a leader. The pause is for requests that are refused at once.
+                    var pauses = BackOff(from: .milliseconds(200), upTo: .seconds(1))
                     while (try? await position(of: store, .linearizable)) == nil {
-                        try await Task.sleep(for: .milliseconds(200))
+                        try await Task.sleep(for: pauses.next())
                     }
                 }
             }
@@ -102,10 +115,12 @@ extension BlogIndex {
         while true {
             let begun = position
             do throws(Failure) {
-                try await follow(store, space, &position)
+                try await BackOff.whileBusy(for: Self.busyTime) { () async throws(Failure) in
+                    try await follow(store, space, &position)
+                }
                 return
             } catch {
-                guard error.code == .positionGone, position > begun else { throw error }
+                guard [.positionGone, .busy].contains(error.code), position > begun else { throw error }
             }
         }
     }

@@ -42,7 +42,10 @@ extension RelationshipService {
     /// new one. See `FollowRequests.mustRenew`.
     func renewFollows() async {
         while !Task.isCancelled {
-            for id in index.read(\.requests.inOldTuples).sorted() { try? await renewFollow(in: TupleID(id)) }
+            for id in index.read(\.requests.inOldTuples).sorted() {
+                // There may be thousands, and a busy cluster would refuse the others, too.
+                do { try await renewFollow(in: TupleID(id)) } catch { if (error as? Failure)?.code == .busy { break } }
+            }
             // A server that starts does not know which tuples were changed before, so this must be quick.
             try? await Task.sleep(for: .seconds(1))
         }

@@ -83,10 +83,11 @@ package struct RestoreService: BlogService {
     /// Finishes the restore with which this server began, if that was not done before.
     func finishRestore() async {
         guard let restored else { return }
+        var pauses = BackOff(from: .milliseconds(200), upTo: .seconds(1))
         while !Task.isCancelled {
             if (try? await finish(restored)) != nil { return }
             // The cluster may have no leader yet, and does not tell when it has one.
-            try? await Task.sleep(for: .milliseconds(200))
+            try? await Task.sleep(for: pauses.next())
         }
     }
 

@@ -29,6 +29,8 @@ struct CertificateRenewalTests {
     /// Servers with a common store. Each has its own directory, keys and index.
     private final class Site: Sendable {
         let store: InMemoryTupleStore
+        /// The same store as the servers see it.
+        let cluster: BusyStore
         let time: Time
         let directory = FileManager.default.temporaryDirectory.path + "/certificates-\(UInt64.random(in: 0 ... .max))"
         let keys: [CurveKeyPair]
@@ -44,6 +46,7 @@ struct CertificateRenewalTests {
             (self.time, store) = (
                 time, InMemoryTupleStore(clock: ClusterClock { UInt64(time.now.timeIntervalSince1970 * 1_000) })
             )
+            cluster = BusyStore(store)
             for server in keys.indices {
                 try FileManager.default.createDirectory(atPath: place(server), withIntermediateDirectories: true)
             }
@@ -66,7 +69,7 @@ struct CertificateRenewalTests {
         /// Runs these servers while the body does.
         func run(_ servers: [Int], at authority: FakeAuthority, _ body: () async throws -> Void) async throws {
             let running = servers.map { server in
-                let blog = Microblog(store: store)
+                let blog = Microblog(store: cluster)
                 var settings = CertificateRenewal.Settings(
                     name: CertificateRenewalTests.name, directory: place(server), authority: FakeAuthority.directory,
                     email: nil, keys: .init(publicKey: keys[server].publicKey.bytes, secretKey: keys[server].secretKey))
@@ -124,6 +127,15 @@ struct CertificateRenewalTests {
         let file = CertificateRenewal.certificateFile(in: site.place(0))
         let attributes = try FileManager.default.attributesOfItem(atPath: file)
         #expect(attributes[.posixPermissions] as? Int == 0o600)
+    }
+
+    @Test("An order succeeds although the cluster is too busy at first to store the answer to its challenge")
+    func busyCluster() async throws {
+        let site = try Site(0)
+        let authority = FakeAuthority(fetch: site.fetch)
+        site.cluster.refuse("acme-challenges", times: 2)
+        try await site.run([0], at: authority) { try await eventually("it is there") { site.certificate(0) != nil } }
+        #expect(site.cluster.refused == 2 && authority.orders == [[Self.name]])
     }
 
     @Test("It is renewed once when a third of its time is left, and all use the new one")

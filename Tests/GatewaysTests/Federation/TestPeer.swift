@@ -173,7 +173,7 @@ struct FederatedSite {
     /// Runs a server while the closure runs.
     /// - hosts: the names of the other servers.
     static func use(
-        _ peer: TestPeer, hosts: [String] = ["b.example"], store: InMemoryTupleStore = InMemoryTupleStore(),
+        _ peer: TestPeer, hosts: [String] = ["b.example"], store: any SharedTupleStore = InMemoryTupleStore(),
         configured: (inout GatewayConfiguration) -> Void = { _ in }, _ body: (FederatedSite) async throws -> Void
     ) async throws {
         try await withServer(

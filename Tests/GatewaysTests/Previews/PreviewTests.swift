@@ -20,7 +20,7 @@ struct PreviewTests {
 
     /// Calls the closure with alice, an admin, and her app, at a site that makes previews of links to `news.example`.
     private func withNews(
-        _ news: Receiver, store: InMemoryTupleStore = InMemoryTupleStore(),
+        _ news: Receiver, store: any SharedTupleStore = InMemoryTupleStore(),
         _ body: (TestBrowser, Application) async throws -> Void
     ) async throws {
         try await withServer(store: store, configured: { Self.configure(&$0, news) }) { client in
@@ -51,6 +51,17 @@ struct PreviewTests {
         let done = Template([.literal(.string("link preview")), .any, .literal(.string("done")), .any])
         try await eventually("\(count) links are done") {
             try await store.acting(as: .user(BlogSpaces.server)).count(done, in: BlogSpaces.settings).count == count
+        }
+    }
+
+    @Test("A page is fetched once, although the cluster is too busy at first to store its preview")
+    func busyCluster() async throws {
+        let (news, store) = (try await Receiver.start { _, _ in Self.reply("<title>A page</title>") }, BusyStore())
+        try await withNews(news, store: store) { _, app in
+            store.refuse(#""done""#, times: 2)
+            let post = try await post("See https://news.example/a", by: app)
+            try await eventually("the preview is there") { try await card(of: post, app) != "{}\n" }
+            #expect(store.refused == 2 && news.requests.count == 1)
         }
     }
 
