@@ -1,3 +1,4 @@
+import ClusterStatus
 import HTTPServer
 import MicroblogHTTP
 import HTTPTypes
@@ -24,17 +25,30 @@ extension WebPages {
         }
     }
 
+    /// Whether the cluster has enough servers to go on without one of them.
+    private func survivesFailure() async -> Bool {
+        QuorumForesight.tolerance(await cluster.snapshot().members.count(where: \.isVoter)) > 0
+    }
+
+    /// The description that admins have written, or else a sentence that is true for this cluster.
+    func siteDescription(_ say: Language) async -> String {
+        let written = microblog.site.current.description
+        guard written.isEmpty else { return written }
+        return await survivesFailure() ? say(About.sentence) : say("A microblog that runs on Starling.")
+    }
+
     private func aboutPage(_ context: RequestContext) async throws -> Response {
         let viewer = try await viewer(context)
         let (say, site) = (viewer.say, microblog.site.current)
-        let description = site.description.isEmpty ? say(About.sentence) : site.description
+        let description = await siteDescription(say)
+        let usual = await survivesFailure() ? [MessageHTML.escape(About.more(say))] : []
         var frame = await frame(say("About"), at: "/about", viewer)
         frame.preview = LinkPreview(url: "\(context.origin.baseURL)/about", title: site.name, description: description)
         let admins = microblog.accounts.admins
         let rule = viewer.hasAccounts ? try await microblog.accounts.signUpRule() : nil
         let view = AboutView(
             frame: frame, name: site.name, description: description,
-            about: site.about.isEmpty ? [MessageHTML.escape(About.more(say))] : paragraphs(site.about),
+            about: site.about.isEmpty ? usual : paragraphs(site.about),
             hasRules: !site.rules.isEmpty, rules: site.rules,
             contact: site.contact.isEmpty ? nil : ContactView(site.contact), hasAdmins: !admins.isEmpty,
             admins: admins.prefix(20).map {

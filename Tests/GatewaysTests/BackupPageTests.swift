@@ -22,6 +22,7 @@ private final class OneBackup: SiteBackups {
     func make(at time: UInt64, kept: Int) async throws -> BackupReport {
         BackupReport(.init(name: "new", time: time, byteCount: 1), file: "/data/backups/new", machine: "atlas")
     }
+    func find(_ last: Backup) async throws -> BackupFinding { last.file == "/deleted" ? .gone : .unchanged }
     func copyLatestState(beside last: Backup?) async throws {}
     func restore(_ name: String) async throws { restored.withLock { $0.append(name) } }
     func restart() { restarts.withLock { $0 += 1 } }
@@ -70,6 +71,22 @@ struct BackupPageTests {
                 #expect(sent.status == 403, "\(form)")
             }
             #expect(try await bob.get(download).status == 403)
+        }
+    }
+
+    @Test(
+        "No page names a backup that is gone, and the metric does not count it",
+        arguments: ["/admin", "/admin/backups"])
+    func gone(path: String) async throws {
+        let store = InMemoryTupleStore()
+        try await withServer(store: store, configured: { $0.microblog.backups = OneBackup() }) { client in
+            let alice = TestBrowser(client, "alice")
+            try await alice.setUp()
+            try await Microblog(store: store).site.remember(Backup(file: "/deleted", machine: "atlas"))
+            let page = try await alice.get(path).body
+            #expect(page.contains("The last backup is gone") && !page.contains("/deleted"), "\(page)")
+            #expect(!page.contains("Within the last 24 hours"))
+            #expect(try await client.get("/metrics").body.contains("starling_last_backup_timestamp_seconds 0"))
         }
     }
 

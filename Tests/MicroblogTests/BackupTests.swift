@@ -12,6 +12,7 @@ private final class CountedBackups: SiteBackups {
     private let count = Mutex(0)
     private let said = Mutex<[String]>([])
     let fails = Mutex(false)
+    /// Whether the disk is not mounted.
     let isGone = Mutex(false)
     /// Whether the disk never answers.
     let hangs = Mutex(false)
@@ -142,7 +143,7 @@ struct BackupTests {
         #expect(store.made == 1)
     }
 
-    @Test("Where all earlier backups are gone, as from a disk that is not mounted, only an admin makes the next one")
+    @Test("If the disk of the backups is not mounted, only an admin makes the next one")
     func gone() async throws {
         let store = CountedBackups()
         try await TestMicroblog.use {
@@ -156,6 +157,39 @@ struct BackupTests {
             #expect(store.made == 0 && problem != nil)
             try await blog.backups.make()
             #expect(store.made == 1)
+        }
+    }
+
+    @Test("A backup that is gone is replaced at once, and less and less often if each new one disappears, too")
+    func lost() async throws {
+        let store = CountedBackups()
+        try await TestMicroblog.use { test in
+            let (site, now) = (test.microblog.site, test.microblog.clock.now)
+            let service = BackupService(database: test.microblog.database, site: site, store: store)
+            try await service.make()
+            for second: UInt64 in 0..<120 {
+                if let last = try await site.lastBackup() {
+                    #expect(try await site.correct(last, to: nil))
+                    #expect(try await site.lastBackup() == nil)
+                    #expect(try await site.lostBackup() == last)
+                }
+                await service.replaceLostBackup(now + second * 1_000)
+                if second == 0 { #expect(store.made == 2) }
+            }
+            // After 0, 4, 12, 28 and 60 seconds.
+            #expect(store.made == 1 + 5)
+        }
+    }
+
+    @Test("A server that misses an old backup does not remove the record of a newer one")
+    func newer() async throws {
+        try await TestMicroblog.use { test in
+            let site = test.microblog.site
+            try await site.remember(Backup(file: "old", machine: "atlas"))
+            let old = try #require(try await site.lastBackup())
+            try await site.remember(Backup(file: "new", machine: "atlas"))
+            #expect(try await !site.correct(old, to: nil))
+            #expect(try await site.lastBackup()?.file == "new")
         }
     }
 

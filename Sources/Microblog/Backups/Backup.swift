@@ -1,29 +1,60 @@
 import TupleSpace
 
-/// The time and place of the last backup, kept as `("backup", map)` in the settings.
+/// The time and place of the last backup, kept as `("backup", map)` in the settings. If the backup is gone, the tuple becomes `("lost backup", map)`
+/// until there is a new one.
 package struct Backup: Equatable, Sendable {
+    /// The server that checks whether the backup still exists.
+    package struct Keeper: Equatable, Sendable {
+        /// The server's id. A server that replaces it has another id, also under the same name.
+        package var member: String
+        /// The server's folder or bucket for backups; nil if an operator saved the backup by hand.
+        package var place: String?
+        /// The mount point of the disk with the folder; nil for a bucket.
+        package var mountPoint: String?
+        /// False if the server may not look into the folder to which an operator saved the backup.
+        package var canCheck = true
+
+        package init(member: String, place: String? = nil, mountPoint: String? = nil) {
+            (self.member, self.place, self.mountPoint) = (member, place, mountPoint)
+        }
+    }
+
     /// Milliseconds since 1970, by the cluster's clock. A record that is saved with 0 gets the time at which it is saved.
     package var time: UInt64 = 0
     package var file: String
     /// The name of the machine with the file.
     package var machine: String
+    /// Nil in the records of commands and of earlier releases, until a server on that machine has found the file.
+    package var keeper: Keeper?
 
-    package init(file: String, machine: String) { (self.file, self.machine) = (file, machine) }
+    package init(file: String, machine: String, keeper: Keeper? = nil) {
+        (self.file, self.machine, self.keeper) = (file, machine, keeper)
+    }
 
     init?(_ fields: [Value]) {
         guard let entries = fields.last?.entries else { return nil }
         (file, machine) = (entries["file"]?.text ?? "", entries["machine"]?.text ?? "")
         time = entries["time"]?.id ?? 0
+        guard let member = entries["member"]?.text else { return }
+        keeper = Keeper(member: member, place: entries["place"]?.text, mountPoint: entries["mount"]?.text)
+        keeper?.canCheck = entries["unchecked"] != .bool(true)
     }
 
-    var fields: [Value] {
-        [
-            .string("backup"),
-            .map(["file": .string(file), "machine": .string(machine), "time": time == 0 ? nil : .id(time)]),
-        ]
+    var fields: [Value] { [.string("backup"), map] }
+    fileprivate var lostFields: [Value] { [.string("lost backup"), map] }
+
+    private var map: Value {
+        let (member, place, mount) = (keeper?.member, keeper?.place, keeper?.mountPoint)
+        let unchecked: Value? = keeper?.canCheck == false ? .bool(true) : nil
+        return .map([
+            "file": .string(file), "machine": .string(machine), "time": time == 0 ? nil : .id(time),
+            "member": member.map(Value.string), "place": place.map(Value.string), "mount": mount.map(Value.string),
+            "unchecked": unchecked,
+        ])
     }
 
     fileprivate static let template = Template([.literal(.string("backup")), .type(.map)])
+    fileprivate static let lostTemplate = Template([.literal(.string("lost backup")), .type(.map)])
 }
 
 /// Why the last attempt to make a backup failed. Kept as `("backup problem", map)` in the settings until the next good backup.
@@ -34,23 +65,53 @@ package struct BackupProblem: Equatable, Sendable {
 }
 
 extension SiteService {
-    package func lastBackup() async throws -> Backup? {
+    /// Nil if there was none, or if it is gone.
+    package func lastBackup() async throws -> Backup? { try await storedBackup(Backup.template, .local)?.backup }
+
+    /// The last backup if it is gone, and there is no newer one.
+    package func lostBackup() async throws -> Backup? {
+        // A server of an earlier release leaves this tuple when it makes a backup.
+        guard let lost = try await storedBackup(Backup.lostTemplate, .local), try await lastBackup() == nil else {
+            return nil
+        }
+        return lost.backup
+    }
+
+    private func storedBackup(
+        _ template: Template, _ consistency: Consistency
+    ) async throws -> (backup: Backup, fields: [Value])? {
         let page = Page(limit: 1, order: .newest)
-        let found = try await server.readAll(
-            Backup.template, from: BlogSpaces.settings, page: page, consistency: .local)
+        let found = try await server.readAll(template, from: BlogSpaces.settings, page: page, consistency: consistency)
         guard let stored = found.tuples.first, var backup = Backup(stored.tuple.fields) else { return nil }
         if backup.time == 0 { backup.time = clock.time(of: stored.id) }
-        return backup
+        return (backup, stored.tuple.fields)
     }
 
     /// Saves the record of a backup in place of the previous one.
     package func remember(_ backup: Backup) async throws {
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(Backup.template)),
+            .takeIfAny(space: BlogSpaces.settings, .init(Backup.lostTemplate)),
             .takeIfAny(space: BlogSpaces.settings, .init(BackupProblem.template)),
             .write(backup.fields, to: BlogSpaces.settings),
         ]
         _ = try await server.run(Transaction([.init(.always, steps)]))
+    }
+
+    /// Corrects the record of the last backup.
+    /// - new: nil if the backup is gone.
+    /// - Returns: false if the record has changed meanwhile.
+    func correct(_ old: Backup, to new: Backup?) async throws -> Bool {
+        guard let stored = try await storedBackup(Backup.template, .linearizable), stored.backup == old else {
+            return false
+        }
+        let known = Template(stored.fields.map { .literal($0) })
+        let steps: [Transaction.Step] = [
+            .takeIfAny(space: BlogSpaces.settings, .init(Backup.lostTemplate)),
+            .write(new?.fields ?? old.lostFields, to: BlogSpaces.settings),
+        ]
+        let guarded = Transaction.Guard.take(space: BlogSpaces.settings, .init(known))
+        return try await server.run(Transaction([.init(guarded, steps)])).done != nil
     }
 
     package func backupProblem() async throws -> BackupProblem? {

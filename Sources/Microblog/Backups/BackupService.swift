@@ -11,6 +11,7 @@ package final class BackupService: BlogService {
     package let store: (any SiteBackups)?
     private let state = Mutex(State())
     let claim: Claim
+    private let watch: BackupWatch?
 
     private struct State {
         /// When the backup in progress began, in milliseconds since 1970.
@@ -27,6 +28,7 @@ package final class BackupService: BlogService {
     }
 
     private static let retryMilliseconds: UInt64 = 3_600_000
+    private static let clusterRetryMilliseconds: UInt64 = 60_000
     /// The next server makes the nightly backup if this one has not done so within this time.
     private static let turnMilliseconds: UInt64 = 600_000
     /// If a server dies during the nightly backup, another one can make it after this time. A working server renews its claim every minute.
@@ -46,6 +48,13 @@ package final class BackupService: BlogService {
     ) {
         (self.database, self.site, self.store, self.patience) = (database, site, store, patience)
         claim = Claim([.string("backup")], in: BlogSpaces.settings, of: database)
+        watch = store.map { BackupWatch(site: site, store: $0) }
+    }
+
+    /// The last backup for a page. This server first looks whether the backup still exists, if it can tell within a second.
+    package func last() async throws -> Backup? {
+        await watch?.check(within: .seconds(1))
+        return try await site.lastBackup()
     }
 
     /// Copies the latest state beside the backups, so that a restore on another machine finds it.
@@ -131,7 +140,9 @@ package final class BackupService: BlogService {
         do {
             if let last { try await store.confirm(last) }
             let report = try await store.make(at: clock.now, kept: try await plan().kept)
-            try await site.remember(Backup(file: report.file, machine: report.machine))
+            let backup = Backup(file: report.file, machine: report.machine, keeper: report.keeper)
+            // Without the record, the next server would make another backup.
+            try await BackOff.whileBusy { try await site.remember(backup) }
             state.withLock { $0.damaged = report.damaged }
             if report.missingPictures > 0 {
                 store.warn("the backup \(report.file) lacks \(report.missingPictures) pictures that cannot be read")
@@ -147,14 +158,24 @@ package final class BackupService: BlogService {
         }
     }
 
-    /// Makes the nightly backups, and warns if there are none, until the task is cancelled.
+    /// Makes the nightly backups, replaces a lost one, and warns if there are none, until the task is cancelled.
     func run() async {
-        guard store != nil else { return }
+        guard let store else { return }
+        async let watching: Void = watchLastBackup(every: store.searchPause)
         // A backup may never end, and the warnings must come even then.
         async let warnings: Void = everyMinute(after: .seconds(60)) { await self.warnIfOld($0) }
         // Begin soon, because a machine may run for a short time only.
         await everyMinute(after: .seconds(5)) { await self.look($0) }
         await warnings
+        await watching
+    }
+
+    /// Neither a deleted file nor a removed server causes an event here.
+    private func watchLastBackup(every pause: Duration) async {
+        repeat {
+            await watch?.check(within: patience)
+            if index.isComplete, let now = clock.certainNow { await replaceLostBackup(now) }
+        } while (try? await Task.sleep(for: pause)) != nil
     }
 
     /// Runs the body every minute until the task is cancelled, because only the clock tells when it is time.
@@ -167,27 +188,47 @@ package final class BackupService: BlogService {
         }
     }
 
-    /// Makes a backup if it is time for one.
+    /// Makes the nightly backup if it is time for one.
     /// - now: milliseconds since 1970.
     func look(_ now: UInt64) async {
         guard store != nil else { return }
         await copyLatestState()
-        do {
-            let plan = try await plan()
-            let last = try await site.lastBackup()
-            // A new server waits for its first account, or for a restore. Its empty backup would take the place of one that is to be restored.
-            if plan.isNightly, isDue(last, now), try await site.accounts.hasAccounts(),
-                try await claim.take(for: Self.lease)
-            {
-                let renewal = Task { await everyMinute(after: .seconds(60)) { await self.renewClaim($0) } }
-                defer { renewal.cancel() }
-                let isMade = (try? await make(in: try enter(), after: last)) != nil
-                state.withLock { $0.retriesAt = isMade ? 0 : now + Self.retryMilliseconds }
-                try await claim.release()
-            }
-        } catch {
-            // Too few servers answer. The next look comes a minute later.
+        // If too few servers answer, the next look comes a minute later.
+        guard let (plan, last, lost) = try? await (plan(), site.lastBackup(), site.lostBackup()), plan.isNightly,
+            isDue(last ?? lost, now)
+        else { return }
+        if (try? await makeForCluster(after: last ?? lost, at: now)) == true { watch?.noteNightlyBackup() }
+    }
+
+    /// Makes a new backup if the last one is gone.
+    /// - now: milliseconds since 1970.
+    func replaceLostBackup(_ now: UInt64) async {
+        guard let watch, let lost = try? await site.lostBackup(), watch.isTurn(toReplace: lost, at: now),
+            let plan = try? await plan(),
+            // Operators who save backups by hand may move them away. Servers make none then, unless they should every night.
+            plan.isNightly || lost.keeper?.place != nil
+        else { return }
+        if (try? await makeForCluster(after: lost, at: now)) == true { watch.noteReplacement(at: now) }
+    }
+
+    /// Makes a backup, unless another server is making one, or this one has just failed to.
+    /// - Returns: whether this server has made one.
+    private func makeForCluster(after last: Backup?, at now: UInt64) async throws -> Bool {
+        // A new server waits for its first account, or for a restore. Its empty backup would take the place of one that is to be restored.
+        guard now >= state.withLock({ $0.retriesAt }), !isWorking, try await site.accounts.hasAccounts(),
+            try await claim.state() == .free, try await claim.take(for: Self.lease)
+        else { return false }
+        let renewal = Task { await everyMinute(after: .seconds(60)) { await self.renewClaim($0) } }
+        defer { renewal.cancel() }
+        var pause: UInt64?
+        do { _ = try await make(in: try enter(), after: last) } catch {
+            // A cluster that is busy or has no leader recovers sooner than a disk.
+            pause = error is Failure ? Self.clusterRetryMilliseconds : Self.retryMilliseconds
         }
+        let retry = pause.map { now + $0 } ?? 0
+        state.withLock { $0.retriesAt = retry }
+        try? await BackOff.whileBusy { try await claim.release() }
+        return pause == nil
     }
 
     /// Keeps other servers from making the nightly backup, unless the one in progress hangs.
@@ -205,7 +246,6 @@ package final class BackupService: BlogService {
     }
 
     private func isDue(_ last: Backup?, _ now: UInt64) -> Bool {
-        guard now >= state.withLock({ $0.retriesAt }) else { return false }
         let waits = UInt64(store?.turn ?? 0) * Self.turnMilliseconds
         let night = BackupPlan.lastNight(before: now, secondsEast: BackupPlan.secondsEast(at: now))
         return now >= night + waits && (last?.time ?? 0) < night
@@ -223,7 +263,7 @@ package final class BackupService: BlogService {
         let first = index.read { $0.accounts.values.map(\.id).min() }.map(clock.time) ?? now
         guard age.isOld, last != nil || now > first + UInt64(BackupAge.daysByHand) * 86_400_000 else { return }
         state.withLock { $0.warnsAt = now + 86_400_000 }
-        let what = age.days.map { "the last good backup is \($0) days old" } ?? "there is no backup yet"
+        let what = age.days.map { "the last good backup is \($0) days old" } ?? "there is no backup"
         store.warn("\(what): see /admin/backups")
     }
 

@@ -44,6 +44,7 @@ package struct BackupReport: Equatable, Sendable {
     /// The path or address of the new backup.
     package var file: String
     package var machine: String
+    package var keeper: Backup.Keeper?
     /// The number of pictures that no server could provide.
     package var missingPictures = 0
     /// Why earlier backups cannot be read, by their names.
@@ -52,6 +53,15 @@ package struct BackupReport: Equatable, Sendable {
     package init(_ backup: SavedBackup, file: String, machine: String) {
         (self.backup, self.file, self.machine) = (backup, file, machine)
     }
+}
+
+/// The result of a server's search for the last backup.
+package enum BackupFinding: Equatable, Sendable {
+    /// The record is right, or only another server can tell.
+    case unchanged
+    /// This server keeps the backup from now on, with this record.
+    case kept(Backup)
+    case gone
 }
 
 /// The folder or bucket in which a server keeps its backups. The program provides it.
@@ -64,11 +74,15 @@ package protocol SiteBackups: Sendable {
     var isOnDataDisk: Bool { get async }
     /// The number of servers that make the nightly backup before this one does, if they can.
     var turn: Int { get }
+    /// The time between two searches for the last backup.
+    var searchPause: Duration { get }
 
     /// The oldest first.
     func backups() async throws -> [SavedBackup]
-    /// Checks before a nightly backup that there still are earlier ones.
-    /// - Throws: if all are gone. Most likely their disk is not mounted, and the backup would go to the disk below.
+    /// Looks whether the site's last backup still exists.
+    func find(_ last: Backup) async throws -> BackupFinding
+    /// Checks before an automatic backup that the folder is still on the disk of the last one.
+    /// - Throws: if that disk is not mounted, so that the backup would go to the disk below.
     func confirm(_ last: Backup) async throws
     /// Makes a backup, and reads it and all earlier ones. Deletes the oldest, and the pictures that no backup needs.
     /// - kept: the number of backups of servers that stay.
@@ -92,5 +106,7 @@ package protocol SiteBackups: Sendable {
 
 extension SiteBackups {
     package var isOnDataDisk: Bool { !isNamed }
+    package var searchPause: Duration { .seconds(60) }
+    package func find(_ last: Backup) async throws -> BackupFinding { .unchanged }
     package func confirm(_ last: Backup) async throws {}
 }

@@ -5,13 +5,18 @@ import TupleSpace
 extension FederationService {
     /// The state of federation, read from the cluster. The program need not have an index.
     /// - servers: the names of the cluster's members, if the caller knows them: see `turnOn`.
-    package func overview(among servers: [String]? = nil) async throws -> FederationOverview {
+    /// - cluster: the id of the cluster. A server knows it by itself.
+    package func overview(among servers: [String]? = nil, in cluster: String? = nil) async throws -> FederationOverview
+    {
         var overview = FederationOverview()
         overview.setting = try await database.federationSetting(.linearizable)?.setting
         (overview.address, overview.problems) = try await problems(overview.setting, among: servers)
-        // Only a server knows in which cluster it is.
-        if let place = memory.place, case .paused(.copy) = state(in: place) {
-            overview.problems.append(.copy)
+        if let setting = overview.setting, setting.state == .on {
+            // The stored addresses may be those of the servers before a restore.
+            if let place = memory.place, place.address == nil, overview.problems.isEmpty {
+                overview.problems.append(.noAddress)
+            }
+            if let own = cluster ?? memory.place?.cluster, setting.isCopy(in: own) { overview.problems.append(.copy) }
         }
         guard overview.setting != nil else { return overview }
         let follows = Template([.any, .any, .any, .literal(.string("follow"))])

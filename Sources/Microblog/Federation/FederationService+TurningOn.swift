@@ -200,7 +200,8 @@ extension FederationService {
         case .spaceInUse(let space): Phrase("Programs already use the space “\(space)”. Empty it first.")
         case .copy:
             Phrase(
-                "This is a copy of the real site. Turn federation on here only if the original will never run again.")
+                "Federation is paused, because this is a restored copy of the site. If the original will never run again, resume it on the page /admin/federation, or with “starling admin federation on”."
+            )
         case .starting: BlogError.reading.phrase
         }
     }

@@ -21,7 +21,7 @@ package struct FederationService: BlogService {
             // Other servers take a wrong "off" for a permanent answer.
             return index.isComplete ? .off : .paused(.starting)
         }
-        let isCopy = setting.cluster.map { $0 != place.cluster } ?? false
+        let isCopy = setting.isCopy(in: place.cluster)
         if setting.state == .off {
             let end = clock.time(of: TupleID(id)) + FederationLimits.actMilliseconds
             return isCopy || clock.now >= end ? .off : .ending(site)
@@ -31,6 +31,15 @@ package struct FederationService: BlogService {
             return .paused(.otherAddress(address, expected: setting.address))
         }
         return isCopy ? .paused(.copy) : .on(site)
+    }
+
+    /// The reason why this server does not federate although federation is on; nil if there is none.
+    /// - cluster: the id of this server's cluster.
+    package func interruption(in cluster: String) -> FederationProblem? {
+        guard let setting, setting.state == .on else { return nil }
+        if setting.isCopy(in: cluster) { return .copy }
+        guard let place = memory.place, case .paused(let problem) = state(in: place) else { return nil }
+        return problem
     }
 
     /// Whether this server's cluster is the real site, as far as `state(in:)` was asked.

@@ -36,7 +36,7 @@ package struct FederationSetting: Equatable, Sendable {
         (self.state, self.address, self.cluster) = (state, address, cluster)
     }
 
-    init?(_ fields: [Value]) {
+    package init?(_ fields: [Value]) {
         guard fields.count == 2, fields[0].text == Self.kind, let entries = fields[1].entries,
             let state = entries["state"]?.text.flatMap(State.init), let address = entries["address"]?.text
         else { return nil }
@@ -44,6 +44,9 @@ package struct FederationSetting: Equatable, Sendable {
         (isOnlyForAllowed, wantsSignatures) = (entries["allowed"] == .bool(true), entries["signed"] == .bool(true))
         publishesRules = entries["published"] == .bool(true)
     }
+
+    /// Whether this setting came into a cluster with the data of another one.
+    func isCopy(in own: String) -> Bool { cluster.map { $0 != own } ?? false }
 
     var fields: [Value] {
         [
@@ -116,6 +119,9 @@ package struct FederationOverview: Sendable {
     package var refused: [RefusalRecord] = []
     /// The number of rules for other servers and people there.
     package var rules = 0
+
+    /// Whether federation is on, but waits until an admin says that this restored copy is the real site.
+    package var isPaused: Bool { problems.contains(.copy) }
 
     package init() {}
 }

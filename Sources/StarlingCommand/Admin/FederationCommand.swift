@@ -35,13 +35,13 @@ struct FederationStateCommand: AsyncParsableCommand {
     @Flag(help: "Print JSON.") var json = false
 
     func run() async throws {
-        FederationText.show(try await OperatorStore.use(connection) { try await $0.federation.overview() }, json: json)
+        FederationText.show(try await OperatorStore.federation(connection), json: json)
     }
 }
 
 struct FederationOnCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "on", abstract: "Turn federation on.",
+        commandName: "on", abstract: "Turn federation on, or resume it after a restore.",
         discussion: """
               starling admin federation on
               starling admin federation on --only-allowed on       nobody can follow people here until you allow their server
@@ -56,10 +56,9 @@ struct FederationOnCommand: AsyncParsableCommand {
     @Flag(help: "Print JSON.") var json = false
 
     func run() async throws {
-        let overview = try await OperatorStore.use(connection) { microblog in
-            try await microblog.federation.turnOn(
+        let overview = try await OperatorStore.federation(connection) { federation in
+            try await federation.turnOn(
                 byOperator: operatorName, at: address, isOnlyForAllowed: onlyAllowed.map { $0 == .on })
-            return try await microblog.federation.overview()
         }
         FederationText.show(overview, json: json)
     }
@@ -78,10 +77,7 @@ struct FederationOffCommand: AsyncParsableCommand {
     @Flag(help: "Print JSON.") var json = false
 
     func run() async throws {
-        let overview = try await OperatorStore.use(connection) { microblog in
-            try await microblog.federation.turnOff(byOperator: operatorName)
-            return try await microblog.federation.overview()
-        }
+        let overview = try await OperatorStore.federation(connection) { try await $0.turnOff(byOperator: operatorName) }
         FederationText.show(overview, json: json)
     }
 }
@@ -185,7 +181,8 @@ enum FederationText {
         guard !json else {
             return Terminal.json([
                 "state": .string(overview.setting?.state.rawValue ?? "off"), "address": .string(overview.address),
-                "problems": .array(problems.map { .string($0) }), "followers": .count(overview.followers),
+                "paused": .bool(overview.isPaused), "problems": .array(problems.map { .string($0) }),
+                "followers": .count(overview.followers),
                 "waiting": .count(overview.waiting), "late": .count(overview.late), "rules": .count(overview.rules),
                 "silent": .array(
                     overview.silent.map {
@@ -193,7 +190,7 @@ enum FederationText {
                     }),
             ])
         }
-        Terminal.line("federation: \(overview.setting?.state.rawValue ?? "off")")
+        Terminal.line("federation: \(overview.isPaused ? "paused" : overview.setting?.state.rawValue ?? "off")")
         if !overview.address.isEmpty { Terminal.line("address: \(overview.address)") }
         for problem in problems { Terminal.line("problem: \(problem)") }
         guard overview.setting != nil else { return }

@@ -1,3 +1,4 @@
+import ClusterStatus
 import Microblog
 import StarlingClient
 import TupleSpace
@@ -37,6 +38,17 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
         } catch {
             await store.close()
             throw error
+        }
+    }
+
+    /// Changes federation, and returns its state afterwards.
+    static func federation(
+        _ connection: ConnectionOptions, _ change: (FederationService) async throws -> Void = { _ in }
+    ) async throws -> FederationOverview {
+        let status = try await connection.withClient(as: .operator) { try await $0.clusterStatus() }
+        return try await use(connection) { microblog in
+            try await change(microblog.federation)
+            return try await microblog.federation.overview(among: status.members.map(\.name), in: "\(status.id)")
         }
     }
 

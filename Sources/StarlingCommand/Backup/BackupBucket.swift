@@ -56,6 +56,8 @@ struct BackupBucket: BackupPlace {
 
     // MARK: - Backups
 
+    func has(_ name: String) async throws -> Bool { try await files.get(name + Self.indexSuffix, upTo: 1) != nil }
+
     func backups() async throws -> [SavedBackup] {
         var found: [SavedBackup] = []
         for file in try await files.list("starling-") where file.hasSuffix(Self.indexSuffix) {

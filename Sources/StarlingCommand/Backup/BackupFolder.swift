@@ -25,7 +25,36 @@ struct BackupFolder: BackupPlace {
         try files.createDirectory(path)
     }
 
+    /// The directory at which the folder's disk is mounted. If the folder is missing, the disk to which it would go.
+    func mountPoint() async -> String {
+        await blocking {
+            var directory = UserDirectories.real(URL(fileURLWithPath: path).path)
+            var (own, above) = (stat(), stat())
+            while stat(directory, &own) != 0, directory != "/" { directory = UserDirectories.parent(directory) }
+            while directory != "/", stat(UserDirectories.parent(directory), &above) == 0, above.st_dev == own.st_dev {
+                directory = UserDirectories.parent(directory)
+            }
+            return directory
+        }
+    }
+
     // MARK: - Backups
+
+    func has(_ name: String) async throws -> Bool {
+        try await blocking { () throws in try Self.exists("\(path)/\(name)") }
+    }
+
+    /// Whether a file exists and is not empty.
+    /// - Throws: if that is unknown, for example because this user may not look into its folder.
+    static func exists(_ file: String) throws -> Bool {
+        var status = stat()
+        guard stat(file, &status) != 0 else { return status.st_size > 0 }
+        let code = errno
+        guard code == ENOENT || code == ENOTDIR else {
+            throw CLIError(.failed, "\(file) cannot be examined: \(String(cString: strerror(code)))")
+        }
+        return false
+    }
 
     func backups() async throws -> [SavedBackup] {
         try await blocking { () throws in
@@ -109,6 +138,17 @@ struct BackupFolder: BackupPlace {
         }
         if let problem { throw CLIError(.failed, "\(backup) is damaged: \(problem)") }
         return found
+    }
+
+    /// Whether the site in a backup federates.
+    /// - Parameter backup: the path of a snapshot file. All of it is read.
+    static func federates(_ backup: String) throws -> Bool {
+        var (settings, isOn) = (SnapshotTuples(of: BlogSpaces.settings), false)
+        _ = try SnapshotRestoration(backup, files: PosixFileSystem()).verify { chunk in
+            // `pictures(neededBy:)` reports a damaged backup.
+            try? settings.consume(chunk) { if FederationSetting($0.fields)?.state == .on { isOn = true } }
+        }
+        return isOn
     }
 
     // MARK: - Pictures

@@ -7,6 +7,8 @@ import WriteAheadLog
 protocol BackupPlace: Sendable, CustomStringConvertible {
     /// All backups, the oldest first.
     func backups() async throws -> [SavedBackup]
+    /// Whether a backup exists. It may be damaged.
+    func has(_ name: String) async throws -> Bool
     /// Copies a snapshot file here. The backup gets its name once it is complete, and was read back without errors.
     func save(_ snapshot: String, as name: String) async throws
     /// Copies a backup to a new file.
@@ -43,6 +45,8 @@ protocol BackupPlace: Sendable, CustomStringConvertible {
 extension BackupPlace {
     static var latestStatePrefix: String { "latest-state-" }
     static func latestState(of cluster: ClusterID) -> String { "\(latestStatePrefix)\(cluster)" }
+
+    func has(_ name: String) async throws -> Bool { try await backups().contains { $0.name == name } }
 
     /// Reads a picture; nil if it does not exist.
     typealias PictureSource = (BlobID) async throws -> [UInt8]?

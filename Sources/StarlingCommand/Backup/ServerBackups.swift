@@ -57,13 +57,23 @@ final class ServerBackups: SiteBackups {
         }
     }
 
+    /// Each request to a bucket costs a little.
+    var searchPause: Duration { location is BackupBucket ? .seconds(15) : .seconds(2) }
+
+    private var search: BackupSearch {
+        BackupSearch(location: location, status: server.status.cluster, restored: server.origin?.time ?? 0)
+    }
+
+    func find(_ last: Backup) async throws -> BackupFinding { try await search.find(last) }
+
     func confirm(_ last: Backup) async throws {
-        // A restored site knows the last backup of the former one, which may be elsewhere.
-        guard location is BackupFolder, last.machine == Self.machine, last.file.hasPrefix("\(location)/"),
-            last.time > server.origin?.time ?? 0, try await location.backups().isEmpty
+        guard let former = last.keeper, let own = await search.keeper(), former.member == own.member,
+            former.place == own.place, let disk = former.mountPoint, let now = own.mountPoint, disk != now,
+            disk.hasPrefix(now)
         else { return }
         throw CLIError(
-            .failed, "\(location) has no backups any more: mount its disk, or make a backup on the page /admin/backups")
+            .failed,
+            "the disk of \(location) is missing: mount it at \(disk), or make a backup on the page /admin/backups")
     }
 
     func warn(_ sentence: String) { log.warn(sentence) }
@@ -89,6 +99,7 @@ final class ServerBackups: SiteBackups {
         var report = BackupReport(
             backup ?? SavedBackup(name: name, time: time, byteCount: 0), file: "\(location)/\(name)",
             machine: Self.machine)
+        report.keeper = await search.keeper()
         (report.missingPictures, report.damaged) = (saved.missing, saved.damaged)
         log.say("the backup \(report.file) is complete, with \(saved.new) new pictures")
         return report

@@ -107,6 +107,10 @@ struct Demo {
         }
         await printServers()
         let victim = cluster.plan.servers.first?.name ?? "a"
+        let (target, outcome) =
+            cluster.plan.servers.count >= 3
+            ? ("any server, the leader too", "keep posting and reading")
+            : ("a server", "with fewer than three servers, nobody can post meanwhile")
         let program = CommandLine.arguments.first ?? "starling"
         if let problem = problemOfCommands() {
             let files = cluster.directory
@@ -126,8 +130,8 @@ struct Demo {
               \(program) post --topic hello "Good morning"
               \(program) timeline --limit 3
               \(program) cluster status
-              kill any server, the leader too: kill -9 PID, or type here: kill \(victim)
-              keep posting and reading; then restart it and watch it catch up: start \(victim)
+              kill \(target): kill -9 PID, or type here: kill \(victim)
+              \(outcome); then restart it and watch it catch up: start \(victim)
             Type here: status, kill NAME, stop NAME, start NAME, quit. Ctrl-C stops everything.
 
             """)

@@ -103,9 +103,10 @@ struct FederationView: FramedView {
         isOn = overview.setting?.state == .on
         isKnown = overview.setting != nil
         problems = overview.problems.map { say(FederationService.sentence(for: $0)) }
-        heading = isOn ? problems.isEmpty ? say("On") : say("Interrupted") : say("Off")
+        let interruption = overview.isPaused ? say("Paused") : say("Interrupted")
+        heading = isOn ? problems.isEmpty ? say("On") : interruption : say("Off")
         canTurnOn = overview.problems.allSatisfy { $0 == .copy }
-        let isCopy = overview.problems.contains(.copy)
+        let isCopy = overview.isPaused
         if !isOn || isCopy, canTurnOn {
             advice = say("Other servers will know this place as \(overview.address). That can never be changed.")
         }

@@ -1,4 +1,5 @@
 import AccountArchives
+import ClusterStatus
 import HTTPServer
 import HTTPTypes
 import HummingbirdCore
@@ -36,12 +37,15 @@ extension WebPages {
 
     private func backupsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
         let (say, service) = (viewer.say, microblog.backups)
-        let (backup, plan) = (try await microblog.site.lastBackup(), try await service.plan())
+        let (backup, plan) = (try await service.last(), try await service.plan())
         let age = BackupAge(backup, plan, now: microblog.clock.now)
         var view = BackupsView(
             frame: await frame(say("Backups"), at: Self.path, viewer), tabs: adminTabs(.backups, viewer),
             token: viewer.formToken, problem: outcome.problem, age: age.label(say), isOld: age.isOld, backup: backup,
-            failure: try await microblog.site.backupProblem()?.text, isWorking: service.isWorking)
+            failure: try await microblog.site.backupProblem()?.text, isWorking: service.isWorking,
+            risk: Self.risk(await cluster.snapshot(), say))
+        view.isLost = try await microblog.site.lostBackup() != nil
+        view.isUnchecked = backup.map { $0.keeper?.canCheck != true } ?? false
         if let store = service.store {
             let damaged = service.damaged
             // Read the list of backups first: this fails in time if the disk hangs, and then the disk is not asked again.
@@ -65,6 +69,21 @@ extension WebPages {
         // Without JavaScript, the page must ask again by itself.
         if view.isWorking, response.status == .ok { response.headers[.refresh] = "3" }
         return response
+    }
+
+    /// What the loss of a server would cost now.
+    private static func risk(_ status: ClusterStatus, _ say: Language) -> String {
+        if status.voters.count == 1 {
+            return say("There is one server. If its disk is lost, only a backup on another disk brings the site back.")
+        }
+        guard status.voters.count(where: \.isReachable) - 1 > status.voters.count / 2 else {
+            return say(
+                "If one more server is lost, the site stops until you recover it. A backup helps then, and when something was deleted by mistake."
+            )
+        }
+        return say(
+            "Every server has a copy of everything, so losing one server loses nothing. A backup helps when something was deleted by mistake, or when most servers are lost at once."
+        )
     }
 
     // MARK: - Downloads
@@ -213,7 +232,10 @@ extension WebPages {
         case .restarting: next = "12; url=/login"
         }
         var form = await form(say("The backup is being restored"), viewer, action: "/setup/restore", button: nil)
-        form.paragraphs = [say("This page will continue by itself. A large site takes a few minutes.")]
+        form.paragraphs = [
+            say("This page will continue by itself. A large site takes a few minutes."),
+            say("If the site federates, federation is paused afterwards. Resume it on the page /admin/federation."),
+        ]
         var response = show(form)
         response.headers[.refresh] = next
         return response
@@ -303,6 +325,12 @@ struct BackupsView: FramedView {
     /// Why the last attempt to make a backup failed.
     var failure: String?
     var isWorking: Bool
+    /// What the loss of a server would cost.
+    var risk: String
+    /// Whether the last backup is gone.
+    var isLost = false
+    /// Whether no server can tell if the last backup still exists.
+    var isUnchecked = false
     var store: Store?
     var hasBackups = false
     /// The newest first.

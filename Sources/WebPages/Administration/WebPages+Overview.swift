@@ -34,7 +34,7 @@ extension WebPages {
 
     func overviewPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
         let (say, now) = (viewer.say, microblog.clock.now)
-        let (status, backup) = (await cluster.snapshot(), try await microblog.site.lastBackup())
+        let (status, backup) = (await cluster.snapshot(), try await microblog.backups.last())
         let skipped = try await microblog.site.skippedSteps()
         let accounts = microblog.site.counts(now: now).accounts
         let steps = FirstStep.allCases.filter { step in
@@ -49,6 +49,7 @@ extension WebPages {
             }
         }
         let age = BackupAge(backup, try await microblog.backups.plan(), now: now)
+        let last = try await microblog.site.lostBackup() == nil ? age.label(say) : say("The last backup is gone")
         let undone = try await microblog.restoring.undoneDeeds().count
         let (reports, rule) = (microblog.moderation.openReports(for: user), try await microblog.accounts.signUpRule())
         let missing = status.members.filter { !$0.isReachable }.map(\.name)
@@ -67,15 +68,21 @@ extension WebPages {
                 "/cluster", say("Servers"), servers,
                 isWarning: !missing.isEmpty || status.pictureStoreProblem != nil),
             .init(AdminPage.storage.rawValue, say("Storage"), storage.text, isWarning: storage.isLow),
-            .init(AdminPage.backups.rawValue, say("Last backup"), age.label(say), isWarning: age.isOld),
+            .init(AdminPage.backups.rawValue, say("Last backup"), last, isWarning: age.isOld),
         ]
         if undone > 0 {
             let path = AdminPage.backups.rawValue + "#undone"
             lines.insert(.init(path, say("What the restore undid"), say.number(undone), isWarning: true), at: 0)
         }
+        let interruption = microblog.federation.interruption(in: "\(status.id)")
+        if let interruption {
+            let state = interruption == .copy ? say("Paused") : say("Interrupted")
+            lines.insert(.init(AdminPage.federation.rawValue, say("Federation"), state, isWarning: true), at: 0)
+        }
         let view = OverviewView(
             frame: await frame(say("Administration"), at: "/admin", viewer), tabs: adminTabs(.overview, viewer),
-            token: viewer.formToken, problem: outcome.problem, hasSteps: !steps.isEmpty,
+            token: viewer.formToken, problem: outcome.problem,
+            interruption: interruption.map { say(FederationService.sentence(for: $0)) }, hasSteps: !steps.isEmpty,
             steps: steps.map { OverviewView.Step($0, servers: status.members.count, say) }, lines: lines)
         return page(view, template: "admin", status: outcome.status)
     }
@@ -134,6 +141,8 @@ struct OverviewView: FramedView {
     var tabs: [PageTab]
     var token: String
     var problem: String?
+    /// Why this server does not federate although federation is on.
+    var interruption: String?
     var hasSteps: Bool
     var steps: [Step]
     var lines: [Line]

@@ -42,7 +42,7 @@ struct QuorumView: Sendable {
             heading = say("Too few servers")
             text =
                 say(
-                    "Only \(heard) of \(voters.count) servers can be reached from here, and \(needed) are needed. Nothing can be posted or changed until then, but nothing is lost."
+                    "Only \(heard) of \(voters.count) servers can be reached from here, and \(needed) are needed. Nothing can be posted or changed until then."
                 )
                 + " "
                 + say(

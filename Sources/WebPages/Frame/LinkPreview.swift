@@ -22,12 +22,12 @@ struct LinkPreview: Sendable {
 extension LinkPreview {
     /// The preview of a list of posts.
     /// - origin: the beginning of this site's addresses.
+    /// - description: the site's description.
     init(
         _ timeline: Timeline, _ words: (path: String, title: String), _ microblog: Microblog, _ origin: String,
-        _ say: Language
+        description: String, _ say: Language
     ) {
         let site = microblog.site.current
-        let description = site.description.isEmpty ? say(About.sentence) : site.description
         (url, title, self.description) = (origin + words.path, site.name, description)
         image = origin + Asset.thumbnail.url
         switch timeline {

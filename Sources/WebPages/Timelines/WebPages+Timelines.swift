@@ -88,7 +88,8 @@ extension WebPages {
             words.title, at: words.path, viewer, place: timeline == .everyone ? .everyone : nil,
             banner: banner)
         frame.preview = LinkPreview(
-            timeline, (words.path, words.title), microblog, context.origin.baseURL, say)
+            timeline, (words.path, words.title), microblog, context.origin.baseURL,
+            description: await siteDescription(say), say)
         if case .user(let name) = timeline {
             frame.isUnlisted =
                 !microblog.accounts.preferences(of: name).isIndexable
@@ -156,7 +157,7 @@ extension WebPages {
         guard viewer.hasAccounts else { return nil }
         let (site, rule) = (microblog.site.current, try await microblog.accounts.signUpRule())
         return WelcomeView(
-            site: site.name, description: site.description.isEmpty ? viewer.say(About.sentence) : site.description,
+            site: site.name, description: await siteDescription(viewer.say),
             signUp: rule == .open ? "/signup" : nil, signIn: "/login")
     }
 

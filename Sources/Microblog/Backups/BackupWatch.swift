@@ -1,0 +1,70 @@
+import InputFiles
+import Synchronization
+import TupleSpace
+
+/// Keeps the record of the last backup true, and says when this server should replace a backup that is gone.
+final class BackupWatch: Sendable {
+    private struct State {
+        /// A disk that hangs gets no second request.
+        var isLooking = false
+        /// The lost backup, and when this server first saw that, in milliseconds since 1970.
+        var loss: (backup: Backup, seen: UInt64)?
+        /// The replacements that this server has made since its last nightly backup, and when it made the last one.
+        var replacements: (count: UInt64, last: UInt64) = (0, 0)
+    }
+
+    /// The time between the turns of two servers. The claim keeps the second one from working at the same time.
+    private static let turnMilliseconds: UInt64 = 5_000
+    /// Servers without a configured folder or bucket wait for so many turns more.
+    private static let turnsOfNamedPlaces: UInt64 = 3
+    /// The pause between replacements doubles up to 15 times, which makes it 18 hours.
+    private static let (firstPauseMilliseconds, doublings): (UInt64, UInt64) = (2_000, 15)
+
+    private let site: SiteService
+    private let store: any SiteBackups
+    private let state = Mutex(State())
+
+    init(site: SiteService, store: any SiteBackups) { (self.site, self.store) = (site, store) }
+
+    /// Looks for the last backup, and corrects its record. If the disk or the cluster does not answer in time, the record stays as it is.
+    func check(within patience: Duration) async {
+        let isFirst = state.withLock { state in
+            defer { state.isLooking = true }
+            return !state.isLooking
+        }
+        guard isFirst else { return }
+        _ = try? await result(within: patience) { [self] in
+            defer { state.withLock { $0.isLooking = false } }
+            try await correctRecord()
+        }
+    }
+
+    private func correctRecord() async throws {
+        guard let last = try await site.lastBackup() else { return }
+        switch try await store.find(last) {
+        case .unchanged: break
+        case .kept(let backup): _ = try await site.correct(last, to: backup)
+        case .gone:
+            guard try await site.correct(last, to: nil) else { return }
+            store.warn("the last backup, \(last.file) on \(last.machine), is gone: see /admin/backups")
+        }
+    }
+
+    /// Whether it is this server's turn to replace a lost backup.
+    /// - now: milliseconds since 1970.
+    func isTurn(toReplace lost: Backup, at now: UInt64) -> Bool {
+        let turns = UInt64(store.turn) + (store.isNamed ? 0 : Self.turnsOfNamedPlaces)
+        return state.withLock { state in
+            if state.loss?.backup != lost { state.loss = (lost, now) }
+            // A program may move each backup away as soon as it is there. That must not keep the server busy.
+            let pause = Self.firstPauseMilliseconds << min(state.replacements.count, Self.doublings)
+            return now >= (state.loss?.seen ?? now) + turns * Self.turnMilliseconds
+                && now >= state.replacements.last + pause
+        }
+    }
+
+    /// - now: milliseconds since 1970.
+    func noteReplacement(at now: UInt64) { state.withLock { $0.replacements = ($0.replacements.count + 1, now) } }
+
+    func noteNightlyBackup() { state.withLock { $0.replacements = (0, 0) } }
+}

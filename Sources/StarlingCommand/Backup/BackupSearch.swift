@@ -1,0 +1,73 @@
+import ClusterStatus
+import Foundation
+import Glibc
+import InputFiles
+import Microblog
+import Raft
+
+/// Finds out whether the site's last backup still exists.
+///
+/// Only the backup's keeper can tell, because each machine may have its own folder under the same path. If the keeper is no member any more, any
+/// server that finds the backup becomes its keeper. If a server does not find it then, the backup counts as gone.
+struct BackupSearch {
+    let location: any BackupPlace
+    let status: ClusterStatus
+    /// When this cluster began with the data of another one, in milliseconds since 1970; 0 if it did not.
+    let restored: UInt64
+
+    /// This server as the keeper of a backup in its own folder or bucket; nil while it is no member.
+    func keeper() async -> Backup.Keeper? {
+        guard let own = status.own else { return nil }
+        let mountPoint = await (location as? BackupFolder)?.mountPoint()
+        return Backup.Keeper(member: "\(own.id)", place: "\(location)", mountPoint: mountPoint)
+    }
+
+    func find(_ last: Backup) async throws -> BackupFinding {
+        guard let own = status.own, mustLook(for: last, own) else { return .unchanged }
+        let isKeeper = last.keeper?.member == "\(own.id)"
+        var found = last
+        if last.keeper.map({ $0.place != nil }) ?? (name(of: last) != nil) {
+            // A restore finds no backups in a folder or bucket that the settings no longer name.
+            guard let name = name(of: last), try await location.has(name) else { return .gone }
+            guard !isKeeper else { return .unchanged }
+            found.keeper = await keeper()
+        } else {
+            guard isKeeper || last.machine == ServerBackups.machine else { return .gone }
+            let exists = await blocking { Self.exists(last.file) }
+            // A new machine may have the name of the former one.
+            guard exists ?? (isKeeper || !hasLostKeeper(last)) else { return .gone }
+            found.keeper = Backup.Keeper(member: "\(own.id)")
+            found.keeper?.canCheck = exists != nil
+        }
+        found.machine = ServerBackups.machine
+        return found == last ? .unchanged : .kept(found)
+    }
+
+    private func mustLook(for last: Backup, _ own: MemberStatus) -> Bool {
+        let isInSharedBucket = location is BackupBucket && name(of: last) != nil
+        if let keeper = status.members.first(where: { "\($0.id)" == last.keeper?.member }) {
+            return keeper.id == own.id || isInSharedBucket && !keeper.isReachable
+        }
+        return hasLostKeeper(last) || isInSharedBucket || last.machine == ServerBackups.machine
+    }
+
+    /// Whether a backup that no member keeps belonged to a removed server, or to the cluster before a restore.
+    private func hasLostKeeper(_ last: Backup) -> Bool { last.keeper != nil || last.time < restored }
+
+    /// The backup's name in this server's folder or bucket; nil if its path is elsewhere.
+    private func name(of backup: Backup) -> String? {
+        let prefix = "\(location)/"
+        return backup.file.hasPrefix(prefix) ? String(backup.file.dropFirst(prefix.count)) : nil
+    }
+
+    /// Whether a file that an operator saved exists; nil if this server cannot know. Under systemd, it sees neither homes nor the machine's `/tmp`.
+    private static func exists(_ file: String) -> Bool? {
+        if ["/tmp/", "/var/tmp/"].contains(where: file.hasPrefix),
+            let mounts = try? String(contentsOfFile: "/proc/self/mountinfo", encoding: .utf8),
+            mounts.contains("/systemd-private-")
+        {
+            return nil
+        }
+        return try? BackupFolder.exists(file)
+    }
+}

@@ -1,0 +1,111 @@
+import Foundation
+import Testing
+
+/// Real servers whose last backup disappears.
+@Suite(.timeLimit(.minutes(5))) struct LostBackupTests {
+    private func makeAccount(_ cluster: TestCluster) async throws {
+        let made = try await cluster.run(
+            ["admin", "user", "create", "ann", "--role", "admin"], input: AppUser.password)
+        try #require(made.code == 0, "\(made.errors)")
+    }
+
+    private func backups(in folder: String, _ cluster: TestCluster) -> [String] {
+        let names = try? FileManager.default.contentsOfDirectory(atPath: "\(cluster.directory.path)/\(folder)")
+        return (names ?? []).filter { $0.hasSuffix(".snapshot") }
+    }
+
+    private func remove(_ path: String, _ cluster: TestCluster) throws {
+        try FileManager.default.removeItem(atPath: "\(cluster.directory.path)/\(path)")
+    }
+
+    /// Waits until a server's metric says that there is a backup, or that there is none.
+    private func waitForMetric(isSet: Bool, at name: String = "a", _ cluster: TestCluster) async throws {
+        let deadline = Date(timeIntervalSinceNow: 60)
+        while true {
+            let metrics = Ports.ask("/metrics", port: try cluster.httpPort(name))
+            let value = metrics.firstMatch(of: #/\nstarling_last_backup_timestamp_seconds (\S+)/#)?.1
+            if value.flatMap({ Double($0) }).map({ $0 > 0 }) == isSet { return }
+            try #require(Date() < deadline, "the metric is \(value ?? "missing")")
+            try await Task.sleep(for: .milliseconds(50))
+        }
+    }
+
+    /// Makes a first backup that is due at once. Only the first server by name need not wait for its turn.
+    private func startWithBackup(_ cluster: TestCluster, folders: [String: String]) async throws {
+        func options(_ name: String) -> [String] { ["--password-rounds", "10", "--backups", folders[name] ?? ""] }
+        for name in cluster.names { try cluster.start(name, options(name)) }
+        for name in cluster.names { try await cluster.waitUntilReady(name) }
+        try await makeAccount(cluster)
+        // A server first looks some seconds after its start, and then only after a minute.
+        _ = try await cluster.stop("a")
+        try cluster.start("a", options("a"))
+        try await cluster.waitUntilReady("a")
+        try await waitForMetric(isSet: true, cluster)
+    }
+
+    @Test("A server replaces a backup whose folder was emptied, and one in a folder that it no longer uses")
+    func folder() async throws {
+        let cluster = try await TestCluster(servers: 1)
+        defer { cluster.end() }
+        try await startWithBackup(cluster, folders: ["a": "safe"])
+        try remove("safe", cluster)
+        try await cluster.waitUntil("a", says: "is gone")
+        try await waitForMetric(isSet: true, cluster)
+        #expect(backups(in: "safe", cluster).count == 1)
+        #expect(try await cluster.stop("a") == 0)
+        try cluster.start("a", ["--backups", "other"])
+        try await cluster.waitUntil("a", says: "the backup other/")
+        #expect(backups(in: "other", cluster).count == 1)
+    }
+
+    @Test("The backup of a removed server is replaced, unless the others share its folder", arguments: [false, true])
+    func removedServer(isShared: Bool) async throws {
+        let cluster = try await TestCluster(servers: 3)
+        defer { cluster.end() }
+        let folder = isShared ? "safe-a" : "safe-b"
+        try await startWithBackup(cluster, folders: ["a": "safe-a", "b": folder, "c": isShared ? folder : "safe-c"])
+        let first = backups(in: "safe-a", cluster)
+        cluster.kill("a")
+        let removed = try await cluster.run(["cluster", "remove", "a"], at: ["b", "c"]) { $0.code == 0 }
+        try #require(removed.code == 0, "\(removed.errors)")
+        if isShared {
+            // The server that keeps the backup now must notice its loss.
+            try await Task.sleep(for: .seconds(3))
+            #expect(!(cluster.log("b") + cluster.log("c")).contains("is gone"))
+            for name in first { try remove("safe-a/\(name)", cluster) }
+        }
+        let deadline = Date(timeIntervalSinceNow: 60)
+        while !(cluster.log("b") + cluster.log("c")).contains("is complete") {
+            try #require(Date() < deadline, "there is no new backup")
+            try await Task.sleep(for: .milliseconds(50))
+        }
+        try await waitForMetric(isSet: true, at: "c", cluster)
+    }
+
+    @Test("A backup that was saved by hand counts until it is deleted, and not at all in a restored site without it")
+    func byHand() async throws {
+        try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
+            try await makeAccount(cluster)
+            for name in ["first", "second"] {
+                try #require(try await cluster.run(["operator", "snapshot", "save", "--out", name]).code == 0)
+            }
+            try await waitForMetric(isSet: true, cluster)
+            let path = cluster.directory.path
+            try FileManager.default.moveItem(atPath: "\(path)/second", toPath: "\(path)/moved")
+            try await waitForMetric(isSet: false, cluster)
+            #expect(try await cluster.stop("a") == 0)
+            #expect(backups(in: "data-a/backups", cluster).isEmpty)
+
+            // The second backup has the record of the first one.
+            try remove("first", cluster)
+            let plan = ["cluster", "plan", "--servers", "a=127.0.0.1:\(cluster.base)", "--out", "new"]
+            let restore = ["operator", "snapshot", "restore", "moved", "--data", "new-a", "--plan", "new/a.plan.json"]
+            #expect(try await Program.run(plan, in: cluster.directory).code == 0)
+            let restored = try await Program.run(restore, in: cluster.directory)
+            #expect(restored.code == 0 && !restored.output.contains("Federation"), "\(restored)")
+            try cluster.start("a", ["--data", "new-a", "--plan", "new/a.plan.json"])
+            try await cluster.waitUntilReady("a")
+            try await waitForMetric(isSet: false, cluster)
+        }
+    }
+}
