@@ -55,7 +55,7 @@ def licence(library: Path) -> Path | None:
     return file if owner and file.is_file() else None
 
 
-def fill(tree: Path, program: Program, pictures: Path, carries: Callable[[str, Path], bool]) -> None:
+def fill(tree: Path, program: Program, pictures: Path | None, carries: Callable[[str, Path], bool]) -> None:
     """Lays the files under `tree`, as they lie under /usr.
 
     `pictures` is its libvips, and `carries` says which other libraries come along. They go beside the program, where it looks for them.
@@ -65,9 +65,12 @@ def fill(tree: Path, program: Program, pictures: Path, carries: Callable[[str, P
     subprocess.run(["strip", "--strip-unneeded", beside / "starling"], check=True)
     papers = tree / "share/doc/starling"
     documents.write(papers)
-    install(pictures, beside / libvips.NAME)
-    install(pictures.with_name("copyright"), papers / "licences/libvips")
-    for name, path in (libraries(program.path) | libraries(pictures)).items():
+    needed = libraries(program.path)
+    if pictures:
+        install(pictures, beside / libvips.NAME)
+        install(pictures.with_name("copyright"), papers / "licences/libvips")
+        needed |= libraries(pictures)
+    for name, path in needed.items():
         if not carries(name, path):
             continue
         install(path, beside / name)

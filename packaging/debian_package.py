@@ -16,8 +16,10 @@ LIBRARIES = "libgcc-s1, libstdc++6, libzmq5, libsodium23, libedit2, libsqlite3-0
 FORMATS = "libpng16-16, libwebp7, libwebpdemux2, libwebpmux3, libheif1, libcgif0"
 PICTURES = f"{FORMATS}, libglib2.0-0, libexpat1, libexif12, liblcms2-2, libimagequant0"
 DEPENDS = f"libc6 (>= 2.36), {LIBRARIES}, {PICTURES}, passwd, ca-certificates"
-# For large demos.
-SUGGESTS = "fortunes"
+# `starling setup` installs these for a failover.
+FAILOVER = "gdnsd, bind9-dnsutils, keepalived, iputils-arping, curl"
+# fortunes is for large demos.
+SUGGESTS = f"{FAILOVER}, fortunes"
 DESCRIPTION = """microblog and tuplespace that no single machine can take down
  Three to seven servers keep one Linda-style tuplespace in agreement through Raft.
  Any server takes any request; a majority alive is enough; an acknowledged write is
@@ -30,12 +32,13 @@ def comes_along(name: str, path: Path) -> bool:
 
 
 @cache
-def build(program: Program, out: Path) -> Path:
+def build(program: Program, out: Path, *, has_pictures: bool = True) -> Path:
+    """A package without pictures is for checks that need none. It saves the time to build libvips."""
     architecture = output("dpkg", "--print-architecture").strip()
     tree = out / f"starling_{program.version}_{architecture}"
     shutil.rmtree(tree, ignore_errors=True)
-    fill(tree / "usr", program, libvips.build(*libvips.MORE_FEATURES), comes_along)
-    for unit in Path("packaging/systemd").glob("*.service"):
+    fill(tree / "usr", program, libvips.build(*libvips.MORE_FEATURES) if has_pictures else None, comes_along)
+    for unit in Path("packaging/systemd").iterdir():
         install(unit, tree / "lib/systemd/system" / unit.name)
     control(tree, program.version, architecture)
     subprocess.run(["dpkg-deb", "--build", "--root-owner-group", "-Zxz", "-z1", tree], check=True, stdout=subprocess.DEVNULL)

@@ -27,7 +27,7 @@ struct StarlingCommand: AsyncParsableCommand {
                 name: "Cluster",
                 subcommands: [
                     DemoCommand.self, SetupCommand.self, ServeCommand.self, UpCommand.self, ClusterCommand.self,
-                    CertCommand.self, AcmeCommand.self,
+                    CertCommand.self, AcmeCommand.self, FailoverCommand.self,
                     OperatorCommand.self, AdminCommand.self,
                 ]),
             CommandGroup(

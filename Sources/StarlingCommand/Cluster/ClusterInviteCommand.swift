@@ -44,7 +44,9 @@ struct ClusterInviteCommand: AsyncParsableCommand {
         guard places.isOfCluster(cluster) else { return "" }
         for server in places.servers {
             let settings = try? ConfigFile(path: places.settings(of: server)).values
-            if let plan = SetupPlan(name: server, settings: settings ?? [:], places: places) { return plan.flags }
+            guard var plan = SetupPlan(name: server, settings: settings ?? [:], places: places) else { continue }
+            plan.failover = try? FailoverFolder(places).failover(of: server)
+            return plan.flags
         }
         return ""
     }

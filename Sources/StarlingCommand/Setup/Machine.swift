@@ -28,22 +28,27 @@ enum Machine {
     }
 
     /// The addresses at which other machines can reach this one. The address of the default route comes first.
-    static func addresses() -> [IPAddress] {
+    static func addresses() -> [IPAddress] { networks().map(\.address) }
+
+    /// The same addresses with their networks.
+    static func networks() -> [LocalNetwork] {
         var first: UnsafeMutablePointer<ifaddrs>?
         guard getifaddrs(&first) == 0 else { return [] }
         defer { freeifaddrs(first) }
-        var found: [(address: IPAddress, interface: String)] = []
+        var found: [LocalNetwork] = []
         for entry in sequence(first: first, next: { $0?.pointee.ifa_next }) {
             guard let entry = entry?.pointee, entry.ifa_flags & UInt32(IFF_UP) != 0,
                 let address = entry.ifa_addr.flatMap({ ipAddress($0) }), !address.isLoopback, !isLocalToLink(address)
             else { continue }
-            found.append((address, String(cString: entry.ifa_name)))
+            let mask = entry.ifa_netmask.flatMap { ipAddress($0) }?.bytes ?? []
+            found.append(
+                LocalNetwork(
+                    interface: String(cString: entry.ifa_name), address: address,
+                    prefixLength: mask.reduce(0) { $0 + $1.nonzeroBitCount }))
         }
         let route = defaultInterface()
-        let isFirst = { (found: (address: IPAddress, interface: String)) in
-            found.interface == route && found.address.bytes.count == 4
-        }
-        return (found.filter(isFirst) + found.filter { !isFirst($0) }).map(\.address)
+        let isFirst = { (found: LocalNetwork) in found.interface == route && found.address.bytes.count == 4 }
+        return found.filter(isFirst) + found.filter { !isFirst($0) }
     }
 
     private static func ipAddress(_ address: UnsafeMutablePointer<sockaddr>) -> IPAddress? {
@@ -84,6 +89,34 @@ enum Machine {
         return sequence(first: first, next: { $0?.pointee.ai_next }).compactMap { entry in
             entry?.pointee.ai_addr.flatMap { ipAddress($0) }
         }
+    }
+
+    /// Whether a program listens at this port of the address, by UDP or TCP.
+    static func isTaken(_ address: IPAddress, port: UInt16) -> Bool {
+        [SOCK_DGRAM, SOCK_STREAM].contains { type in
+            withSocket(type, address, port: port) { descriptor, place, length in
+                // Connections that have just ended do not count.
+                var reuses: Int32 = type == SOCK_STREAM ? 1 : 0
+                setsockopt(descriptor, SOL_SOCKET, SO_REUSEADDR, &reuses, socklen_t(MemoryLayout<Int32>.size))
+                return bind(descriptor, place, length) != 0 && errno == EADDRINUSE
+            } ?? false
+        }
+    }
+
+    /// Passes a new socket and the address to `body`, and closes the socket afterwards.
+    /// - Returns: nil if this machine has no such sockets.
+    static func withSocket<Result>(
+        _ type: __socket_type, _ address: IPAddress, port: UInt16,
+        _ body: (Int32, UnsafePointer<sockaddr>, socklen_t) -> Result
+    ) -> Result? {
+        var found: UnsafeMutablePointer<addrinfo>?
+        guard getaddrinfo(address.description, String(port), nil, &found) == 0 else { return nil }
+        defer { freeaddrinfo(found) }
+        guard let entry = found?.pointee, let place = entry.ai_addr else { return nil }
+        let descriptor = socket(entry.ai_family, Int32(type.rawValue), 0)
+        guard descriptor >= 0 else { return nil }
+        defer { close(descriptor) }
+        return body(descriptor, place, entry.ai_addrlen)
     }
 
     /// Whether the service may read a file. The kernel checks this as the service's user, because directories and access lists matter, too.

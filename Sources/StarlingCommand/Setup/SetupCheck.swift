@@ -9,8 +9,8 @@ import ZeroMQ
 /// Finds problems that would keep the server from working, before `setup` writes anything.
 struct SetupCheck {
     let plan: SetupPlan
-    /// Whether the public name leads to a device that forwards connections to this machine.
-    let isForwarded: Bool
+    /// Whether the public name has to lead to a machine of the cluster already.
+    let checksName: Bool
     /// The addresses at which the server listened after an earlier setup.
     let formerPorts: [Endpoint]
     /// The hosts of the cluster's other servers.
@@ -19,8 +19,8 @@ struct SetupCheck {
     /// - Parameters:
     ///   - former: the values in the current settings file.
     ///   - members: the client addresses of the members of the cluster.
-    init(_ plan: SetupPlan, isForwarded: Bool, former: [Setting: String], members: [String]) {
-        (self.plan, self.isForwarded) = (plan, isForwarded)
+    init(_ plan: SetupPlan, checksName: Bool, former: [Setting: String], members: [String]) {
+        (self.plan, self.checksName) = (plan, checksName)
         formerPorts = SetupPlan(name: plan.name, settings: former, places: plan.places)?.ports ?? []
         otherHosts = members.compactMap { Endpoint($0)?.host }.filter { $0 != plan.address }
     }
@@ -79,7 +79,7 @@ struct SetupCheck {
     }
 
     private func checkPublicName() throws(CLIError) {
-        guard let name = plan.publicAddress?.name, !isForwarded else { return }
+        guard let name = plan.publicAddress?.name, checksName else { return }
         let found = Machine.lookUp(name)
         guard !found.isEmpty else {
             throw CLIError(

@@ -16,6 +16,8 @@ struct SetupCommand: AsyncParsableCommand {
 
               sudo starling setup --yes --machines 3 --public-address https://starling.example --acme
 
+            With --dns-failover or --floating-address, visitors get to another machine within seconds when one fails.
+
             The server's settings are in /etc/starling/NAME.yaml, its data is in /var/lib/starling/NAME, and its service is \
             starling@NAME. You may repeat the command; flags then change what they name. To begin anew on this machine:
 
@@ -57,6 +59,15 @@ struct SetupCommand: AsyncParsableCommand {
     var proxy: String?
     @Flag(help: "The public name leads to a router or load balancer, which passes connections on to this machine.")
     var forwarded = false
+    @Flag(help: "Make the machines the name servers of the public name, which then leads only to living ones (gdnsd).")
+    var dnsFailover = false
+    @Option(
+        help: ArgumentHelp(
+            "An unused address of the machines' common network, which a living one of them always has (keepalived).",
+            valueName: "address"))
+    var floatingAddress: String?
+    @Flag(help: "Turn --dns-failover or --floating-address off.")
+    var noFailover = false
     @Flag(help: "Stop the server of this machine, and move its settings and data out of the way.")
     var reset = false
     @Flag(help: "With --reset: even if the cluster still counts on the server.")
@@ -80,8 +91,12 @@ struct SetupCommand: AsyncParsableCommand {
         guard acme || email == nil && acmeServer == nil else {
             throw ValidationError("--email and --acme-server belong to --acme")
         }
+        guard [dnsFailover, floatingAddress != nil, noFailover].count(where: { $0 }) < 2 else {
+            throw ValidationError("a site has one failover: give --dns-failover, --floating-address or --no-failover")
+        }
         let others = [address, join, publicAddress, email, acmeServer, webCertificate, proxy]
-        guard !reset || others.allSatisfy({ $0 == nil }) && machines == nil && !acme && !forwarded else {
+        let hasFlags = acme || forwarded || choosesFailover
+        guard !reset || others.allSatisfy({ $0 == nil }) && machines == nil && !hasFlags else {
             throw ValidationError("--reset goes only with --name, --force, --yes and --dry-run")
         }
         guard reset || !force else { throw ValidationError("--force belongs to --reset") }
@@ -100,9 +115,24 @@ struct SetupCommand: AsyncParsableCommand {
         return proxy.map { .proxy($0) }
     }
 
+    var choosesFailover: Bool { dnsFailover || floatingAddress != nil || noFailover }
+
+    /// The failover that the flags choose. Without such a flag, the former one stays.
+    func failover(after former: Failover?) throws(CLIError) -> Failover? {
+        if noFailover { return nil }
+        if let floatingAddress {
+            return .floating(try Failover.floatingAddress(floatingAddress), isForwarded: forwarded)
+        }
+        if !dnsFailover, case .floating(let address, let wasForwarded)? = former {
+            return .floating(address, isForwarded: forwarded || wasForwarded)
+        }
+        return dnsFailover || former == .dns ? .dns : nil
+    }
+
     /// The flags that the commands for further machines repeat.
     func sharedFlags(_ plan: SetupPlan) -> String {
-        (yes ? " --yes" : "") + (forwarded ? " --forwarded" : "") + plan.flags
+        // A failover's own flags say whether connections are forwarded.
+        (yes ? " --yes" : "") + (forwarded && plan.failover == nil ? " --forwarded" : "") + plan.flags
     }
 
     func run() async throws {
@@ -116,14 +146,23 @@ struct SetupCommand: AsyncParsableCommand {
         let members =
             joining?.status.members.map(\.clientAddress)
             ?? (try? ClientPlan.read(from: plan.places.clientFile))?.servers.map(\.clientAddress)
-        try SetupCheck(plan, isForwarded: forwarded, former: draft.former, members: members ?? []).run()
+        // With a failover, the name may lead elsewhere until the operator has entered the records that setup prints.
+        let hasFailover = plan.failover != nil || draft.formerFailover != nil
+        try SetupCheck(plan, checksName: !forwarded && !hasFailover, former: draft.former, members: members ?? []).run()
+        var status = joining?.status
+        if status == nil, hasFailover { status = try await plan.currentStatus() }
+        let failover = FailoverSetup(plan, former: draft.formerFailover, status)
+        try await failover.check(settings: plan.settings(former: draft.former), isForwarded: forwarded)
         let files = try SetupFiles(
             plan, former: draft.former, kept: draft.kept, joining?.status, secret: Secret(prefix: "").text)
         files.show()
-        if dryRun { return }
+        failover.show()
+        if dryRun {
+            return try FailoverReport(plan, hosts: failover.hosts).instructions().forEach { Terminal.line($0) }
+        }
         try questions.confirm()
         let certificate = plan.pages == .acme ? NewCertificate(plan: plan) : nil
-        try await SetupRun(plan: plan, files: files, joining: joining, certificate: certificate)
+        try await SetupRun(plan: plan, files: files, joining: joining, certificate: certificate, failover: failover)
             .perform(machines: machines, flags: sharedFlags(plan))
     }
 }

@@ -11,6 +11,8 @@ struct SetupDraft {
     let former: [Setting: String]
     /// The plan in the server's data directory, or nil if there is none. Then this is a new server.
     let kept: ServerPlan?
+    /// The failover that the server has now.
+    let formerFailover: Failover?
 
     init(_ command: SetupCommand, _ joining: JoinTarget?, places: SetupPlan.Places = .init()) throws(CLIError) {
         let servers = places.servers
@@ -18,6 +20,7 @@ struct SetupDraft {
         let path = places.settings(of: name)
         former = FileManager.default.fileExists(atPath: path) ? try ConfigFile(path: path).values : [:]
         kept = try places.keptPlan(of: name)
+        formerFailover = try FailoverFolder(places).failover(of: name)
         var plan = SetupPlan(name: name, settings: former, places: places) ?? SetupPlan(name: name, address: "")
         plan.places = places
         if let address = command.address { plan.address = address }
@@ -33,6 +36,7 @@ struct SetupDraft {
         if let pages = command.pages { plan.pages = pages }
         plan.acmeServer = command.acmeServer ?? plan.acmeServer
         plan.acmeEmail = command.email ?? plan.acmeEmail
+        plan.failover = try command.failover(after: formerFailover)
         self.plan = plan
     }
 

@@ -77,6 +77,8 @@ struct SetupPlan: Equatable {
     var acmeServer = SetupPlan.letsEncrypt
     /// The address to which the authority may write.
     var acmeEmail: String?
+    /// Nil if the name leads to fixed addresses.
+    var failover: Failover?
     var start = Start.plan
     var places = Places()
 
@@ -85,7 +87,7 @@ struct SetupPlan: Equatable {
     static let clientPort: UInt16 = 7460
     static let pagePort: UInt16 = 7480
 
-    private var isEncrypted: Bool {
+    var isEncrypted: Bool {
         switch pages {
         case .plain, .proxy: false
         case .certificate, .acme: true
@@ -103,8 +105,10 @@ struct SetupPlan: Equatable {
         return [peerAddress, clientAddress] + pages.map { Endpoint(host: "*", port: $0) }
     }
 
-    /// The flags with which `setup` does the same for the pages on another machine. A certificate of one's own has to be copied there first.
-    var flags: String {
+    /// The flags with which `setup` does the same on another machine. A certificate of one's own has to be copied there first.
+    var flags: String { pageFlags + (failover?.flags ?? "") }
+
+    private var pageFlags: String {
         switch pages {
         case .plain, .certificate: ""
         case .proxy(let addresses): " --proxy \(addresses)"

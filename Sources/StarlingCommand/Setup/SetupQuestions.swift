@@ -1,6 +1,7 @@
 import Cluster
 import Glibc
 import HTTPServer
+import ZeroMQ
 
 /// Asks the person at the terminal for all values that the flags do not give. Return accepts the value in brackets.
 struct SetupQuestions {
@@ -33,7 +34,37 @@ struct SetupQuestions {
             ) { text throws(CLIError) in text == "none" ? nil : try SetupDraft.publicAddress(text) }
         }
         if command.pages == nil { plan.pages = try askForPages(plan) }
+        if !command.choosesFailover, command.join == nil, machines > 1 || !draft.former.isEmpty {
+            plan.failover = try askForFailover(plan, isForwarded: command.forwarded)
+        }
         return (plan, machines)
+    }
+
+    private func askForFailover(_ plan: SetupPlan, isForwarded: Bool) throws(CLIError) -> Failover? {
+        Terminal.say(
+            """
+            When a machine fails, visitors get to another one by:
+              1  DNS with health checks on these machines; they may be at different providers
+              2  a floating address; the machines are in one network
+              3  neither: I have a load balancer, or I change the DNS myself
+            """)
+        switch try askOneOfThree(plan.failover.map { $0 == .dns ? "1" : "2" } ?? "3") {
+        case "1": return .dns
+        case "2":
+            let former = plan.failover?.floatingAddress
+            let address = try ask("An unused address of that network", former?.description ?? "") {
+                text throws(CLIError) in try Failover.floatingAddress(text)
+            }
+            return address == former ? plan.failover : .floating(address, isForwarded: isForwarded)
+        default: return nil
+        }
+    }
+
+    private func askOneOfThree(_ usual: String) throws(CLIError) -> String {
+        try ask("Which", usual) { text throws(CLIError) in
+            guard ["1", "2", "3"].contains(text) else { throw CLIError(.wrongUsage, "1, 2 or 3") }
+            return text
+        }
     }
 
     private func askForPages(_ plan: SetupPlan) throws(CLIError) -> SetupPlan.Pages {
@@ -51,11 +82,7 @@ struct SetupQuestions {
               2  I have one
               3  a proxy in front of this server has it
             """)
-        let choice = try ask("Which", usual) { text throws(CLIError) in
-            guard ["1", "2", "3"].contains(text) else { throw CLIError(.wrongUsage, "1, 2 or 3") }
-            return text
-        }
-        switch choice {
+        switch try askOneOfThree(usual) {
         case "1": return .acme
         case "2":
             var former = ("", "")

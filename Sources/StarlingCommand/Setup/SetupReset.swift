@@ -27,8 +27,11 @@ struct SetupReset {
         Terminal.line("Server \(name) will stop for good. Posts and accounts that no other server has will be offline.")
         Terminal.line("These files move:")
         for move in moves { Terminal.line("  \(move.from) -> \(move.to)") }
+        let failover = try FailoverFolder(places).failover(of: name).map(FailoverService.init)
+        if let failover { Terminal.line("The service \(failover.unit) will stop, too.") }
         if dryRun { return }
         if asks { try confirm(name) }
+        try failover?.disable()
         try Service(name).disable()
         try perform(moves, of: name)
         try forgetContext()
@@ -145,6 +148,10 @@ struct SetupReset {
         var files = [places.settings(of: name), places.plan(of: name)]
         if places.servers.allSatisfy({ $0 == name }) {
             files += [places.clientFile, places.operatorFile, UserDirectories.parent(places.webKey)]
+        }
+        let failover = FailoverFolder(places)
+        if places.servers.allSatisfy({ $0 == name }) || (try? failover.failover(of: name)) != nil {
+            files.append(failover.path)
         }
         var moves: [Move] = []
         // The data may be on another disk. It comes first, because only its move may be refused.

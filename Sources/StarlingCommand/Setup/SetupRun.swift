@@ -14,13 +14,17 @@ struct SetupRun {
     let files: SetupFiles
     let joining: JoinTarget?
     let certificate: NewCertificate?
+    let failover: FailoverSetup
 
     /// - Parameter machines: the number of machines that the cluster will have.
     func perform(machines: Int, flags: String) async throws {
+        try failover.install()
         let hasChanged = !files.changes.isEmpty
         let ordersAgain = try certificate?.prepare() ?? false
         try files.write()
         try givePlan()
+        // The server orders its certificate as soon as it starts, so the name has to lead here by then.
+        if joining == nil { try await failover.apply() }
         let service = Service(plan.name)
         Terminal.progress("starting server \(plan.name)\n")
         try await service.start(restart: hasChanged || ordersAgain)
@@ -31,10 +35,13 @@ struct SetupRun {
         case .joining where joining == nil: try requireMembership(status)
         case .joining, .member: break
         }
+        let current = FailoverSetup(plan, former: failover.former, status)
+        try await current.apply()
         var problem: CLIError?
         do throws(CLIError) { try await certificate?.wait() } catch { problem = error }
         // Say this even without a certificate: the authority may ask the other machines, which must run for that.
         try await sayWhatIsNext(machines, flags, connection, status)
+        try current.sayWhatIsNext(isJoining: joining != nil)
         if let problem { throw problem }
     }
 

@@ -1,0 +1,74 @@
+import ArgumentParser
+import ClusterStatus
+import Glibc
+import ZeroMQ
+
+struct FailoverCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "failover", abstract: "Check that the site's name follows the living machines.",
+        discussion: """
+            One of these turns a failover on:
+
+              sudo starling setup --yes --dns-failover
+              sudo starling setup --yes --floating-address 192.0.2.10
+            """,
+        subcommands: [FailoverCheckCommand.self, FailoverUpdateCommand.self])
+
+    /// The plan of this machine's server that has a failover, and the host of each member.
+    static func current(_ places: SetupPlan.Places = .init()) async throws -> (SetupPlan, hosts: [String: String]) {
+        guard let (name, failover) = try FailoverFolder(places).read() else {
+            throw CLIError(
+                .notFound,
+                "this machine has no failover: turn one on with `sudo starling setup` and --dns-failover or --floating-address"
+            )
+        }
+        guard geteuid() == 0 else {
+            throw CLIError(.notPermitted, "only root can read the server's settings: run this command with sudo")
+        }
+        let path = places.settings(of: name)
+        guard var plan = SetupPlan(name: name, settings: try ConfigFile(path: path).values, places: places) else {
+            throw CLIError(.failed, "the failover needs this machine's address as `peer` in \(path)")
+        }
+        plan.failover = failover
+        guard failover == .dns else { return (plan, [:]) }
+        guard let status = try await plan.currentStatus() else {
+            throw CLIError(.unavailable, "no server says who the members are, so the name server keeps those it has")
+        }
+        return (plan, status.hosts)
+    }
+}
+
+struct FailoverCheckCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "check", abstract: "Print the DNS records that the failover needs, and check them.",
+        discussion: """
+              sudo starling failover check
+
+            Run it after you have entered the records, and after the members have changed. It ends with 1 if it finds a problem.
+            """)
+
+    func run() async throws {
+        let (plan, hosts) = try await FailoverCommand.current()
+        guard try FailoverReport(plan, hosts: hosts).show() else { throw CLIError(.failed, "") }
+    }
+}
+
+struct FailoverUpdateCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "update", abstract: "Give this machine's name server the current members and your own records.",
+        discussion: """
+              sudo starling failover update
+
+            The timer starling-dns-update runs this every 10 seconds. A floating address needs no updates.
+            """)
+
+    func run() async throws {
+        let (plan, hosts) = try await FailoverCommand.current()
+        guard plan.failover == .dns else { return }
+        let (folder, servers) = (FailoverFolder(plan.places), try NameServers(plan, hosts: hosts))
+        try servers.write(to: folder)
+        guard try FailoverService.nameServer.reload(folder) else { return }
+        let members = servers.servers.map { "\($0.name) (\($0.address))" }
+        Terminal.line("The name server has read its files again. The members are \(QuorumForesight.list(members)).")
+    }
+}

@@ -1,0 +1,190 @@
+import ArgumentParser
+import Foundation
+import HTTPServer
+import Testing
+import ZeroMQ
+
+@testable import starling
+
+/// The files and refusals of both failovers. packaging/check_failover.py runs them with gdnsd and keepalived.
+@Suite struct FailoverTests {
+    private let directory: TemporaryDirectory
+    private var plan = SetupPlan(name: "a", address: "192.0.2.1")
+    private let hosts = ["b": "192.0.2.2", "a": "192.0.2.1"]
+    private var folder: FailoverFolder { FailoverFolder(plan.places) }
+
+    init() throws {
+        directory = try TemporaryDirectory()
+        plan.places.settings = UserDirectories.parent(try directory.write("", to: "a.yaml"))
+        (plan.publicAddress, plan.pages) = (PublicAddress("https://starling.example"), .acme)
+    }
+
+    private func ip(_ text: String) throws -> IPAddress { try #require(IPAddress(text)) }
+
+    private func refusal(_ body: () throws -> Void) -> String {
+        do { try body() } catch { return "\(error)" }
+        return "accepted"
+    }
+
+    private func floating(_ text: String) throws -> FloatingAddress {
+        let networks = [
+            LocalNetwork(interface: "eth0", address: try ip("192.0.2.1"), prefixLength: 25),
+            LocalNetwork(interface: "eth1", address: try ip("2001:db8::1"), prefixLength: 64),
+        ]
+        return try FloatingAddress(try ip(text), plan, networks: networks)
+    }
+
+    // MARK: - The choice
+
+    @Test("Flags that contradict each other are refused")
+    func contradictions() {
+        for flags in [
+            ["--dns-failover", "--floating-address", "192.0.2.10"], ["--dns-failover", "--no-failover"],
+            ["--reset", "--dns-failover"], ["--reset", "--no-failover"],
+        ] {
+            #expect(throws: (any Error).self, "\(flags)") { try SetupCommand.parse(flags) }
+        }
+        for text in ["192.0.2.10/24", "starling.example", "192.0.2.10\n}"] {
+            let said = refusal { _ = try SetupCommand.parse(["--floating-address", text]).failover(after: nil) }
+            #expect(said.contains("one IP address"))
+        }
+    }
+
+    @Test("A failover stays until a flag changes it, and further machines get the same")
+    func choice() throws {
+        for failover in [Failover.dns, .floating(try ip("192.0.2.10"), isForwarded: true)] {
+            try folder.save(failover, of: "a")
+            #expect(try folder.failover(of: "a") == failover)
+            #expect(try folder.failover(of: "b") == nil)
+            #expect(try SetupCommand.parse([]).failover(after: failover) == failover)
+            #expect(try SetupCommand.parse(["--no-failover"]).failover(after: failover) == nil)
+            #expect(try SetupCommand.parse(["--dns-failover"]).failover(after: failover) == .dns)
+            var plan = plan
+            plan.failover = failover
+            let flags = try SetupCommand.parse([]).sharedFlags(plan).split(separator: " ").map(String.init)
+            #expect(try SetupCommand.parse(flags).failover(after: nil) == failover)
+        }
+        try folder.write("{", to: folder.choice)
+        #expect(refusal { _ = try folder.read() }.contains("choice.json is damaged"))
+    }
+
+    @Test("A reset moves the failover's files with the settings")
+    func reset() throws {
+        try folder.save(.dns, of: "a")
+        var places = plan.places
+        places.data = places.settings + "/data"
+        #expect(SetupReset(name: "a", places: places).moves(of: "a", "old").contains { $0.from == folder.path })
+    }
+
+    // MARK: - DNS
+
+    @Test("Each member is a name server, and the name falls back from ready servers to living ones")
+    func nameServers() throws {
+        let servers = try NameServers(plan, hosts: hosts)
+        #expect(
+            servers.delegation == [
+                "starling.example. NS a.ns.starling.example.", "starling.example. NS b.ns.starling.example.",
+                "a.ns.starling.example. A 192.0.2.1", "b.ns.starling.example. A 192.0.2.2",
+            ])
+        #expect(servers.records.contains("@ NS b.ns\nb.ns A 192.0.2.2\n"))
+        for part in [
+            #"listen => ["192.0.2.1"]"#, "datacenters => [ready, alive]", #"addrs_v4 => ["192.0.2.1", "192.0.2.2"]"#,
+            "https://%%ITEM%%:443/readyz", "https://%%ITEM%%:443/livez",
+        ] {
+            #expect(servers.configuration.contains(part), "\(part)")
+        }
+    }
+
+    @Test("Members with IPv6 get AAAA records")
+    func nameServersWithVersion6() throws {
+        var plan = plan
+        plan.address = "2001:db8::1"
+        let servers = try NameServers(plan, hosts: ["a": plan.address])
+        #expect(servers.records.contains("a.ns AAAA 2001:db8::1\n"))
+        #expect(servers.configuration.contains("addrs_v6") && servers.configuration.contains("//[%%ITEM%%]:443/"))
+    }
+
+    @Test("The operator's records stay when the members change, and when the failover is turned off")
+    func ownRecords() throws {
+        try NameServers(plan, hosts: hosts).write(to: folder)
+        let zone = folder.zone("starling.example")
+        let edited = try String(contentsOfFile: zone, encoding: .utf8) + "@ MX 10 mail.example.\n"
+        try folder.write(edited, to: zone)
+        let before = folder.contents
+        try NameServers(plan, hosts: ["a": "192.0.2.1", "c": "192.0.2.3"]).write(to: folder)
+        #expect(before.contains("192.0.2.2") && !folder.contents.contains("192.0.2.2"))
+        folder.clear()
+        #expect(try String(contentsOfFile: zone, encoding: .utf8) == edited)
+        #expect(!FileManager.default.fileExists(atPath: folder.gdnsd))
+    }
+
+    @Test("Names and addresses that a zone cannot have are refused")
+    func unusableZones() {
+        for (address, part) in [
+            ("https://192.0.2.1", "needs a domain name"), ("https://[2001:db8::1]", "needs a domain name"),
+            ("https://starling", "needs a domain name"), ("", "give --public-address"),
+        ] {
+            var plan = plan
+            plan.publicAddress = PublicAddress(address)
+            #expect(refusal { _ = try NameServers(plan, hosts: hosts) }.contains(part), "\(address)")
+        }
+        for (hosts, part) in [
+            (["b": "2001:db8::2"], "IPv4 for all servers or IPv6 for all"), (["b": "127.0.0.1"], "visitors can reach"),
+            (["b\n$INCLUDE x": "192.0.2.2"], "cannot be the name"),
+        ] {
+            #expect(refusal { _ = try NameServers(plan, hosts: hosts) }.contains(part), "\(hosts)")
+        }
+    }
+
+    @Test("The check names missing and outdated records")
+    func delegation() throws {
+        let servers = try NameServers(plan, hosts: hosts)
+        let (a, b, old) = (try ip("192.0.2.1"), try ip("192.0.2.2"), try ip("192.0.2.9"))
+        #expect(FailoverReport.problems(inDelegation: [a, b], servers).isEmpty)
+        #expect(
+            FailoverReport.problems(inDelegation: [a, old], servers) == [
+                "the NS record or the glue record for b.ns.starling.example (192.0.2.2) is missing",
+                "an NS record leads to 192.0.2.9, which is no member: remove it",
+            ])
+        #expect(FailoverReport.problem(of: "x.example", [a], among: [a, b]) == nil)
+        #expect(FailoverReport.problem(of: "x.example", [a, old], among: [a]) == "x.example still leads to 192.0.2.9")
+        #expect(
+            Dig.records(in: ";; error to 192.0.2.9 IN time out\nX.example.\t300\tIN\tNS\tA.ns.x.example.\n") == [
+                Dig.Record(name: "x.example", type: "NS", value: "a.ns.x.example")
+            ])
+    }
+
+    // MARK: - A floating address
+
+    @Test("keepalived uses the interface of the address's network, and no check disqualifies a machine")
+    func keepalived() throws {
+        let text = try floating("192.0.2.10").configuration
+        for part in ["interface eth0", "virtual_router_id 10", "192.0.2.10/32", "https://127.0.0.1:443/readyz"] {
+            #expect(text.contains(part), "\(part)")
+        }
+        #expect(text.ranges(of: "vrrp_script").count == 2 && text.ranges(of: "weight 40").count == 2)
+        let version6 = try floating("2001:db8::100").configuration
+        for part in ["interface eth1", "virtual_router_id 1\n", "2001:db8::100/128", "https://[::1]:443/livez"] {
+            #expect(version6.contains(part), "\(part)")
+        }
+    }
+
+    @Test("A floating address must be one that a machine of the network can have")
+    func unusableAddresses() {
+        for (address, part) in [
+            ("192.0.2.130", "in no network of this machine (192.0.2.1/25 on eth0"), ("127.0.0.2", "in no network"),
+            ("2001:db9::1", "in no network"), ("192.0.2.0", "whole network"), ("192.0.2.127", "whole network"),
+        ] {
+            #expect(refusal { _ = try floating(address) }.contains(part), "\(address)")
+        }
+    }
+
+    @Test("The server must listen at the floating address")
+    func listener() throws {
+        let (version4, version6) = (try floating("192.0.2.10"), try floating("2001:db8::10"))
+        try FailoverSetup.checkListener("0.0.0.0:443", version4)
+        try FailoverSetup.checkListener("*:443", version6)
+        #expect(refusal { try FailoverSetup.checkListener("192.0.2.1:443", version4) }.contains("listens only at"))
+        #expect(refusal { try FailoverSetup.checkListener("0.0.0.0:443", version6) }.contains("listens only at"))
+    }
+}
