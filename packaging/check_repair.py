@@ -10,19 +10,7 @@ import shutil
 import sys
 from pathlib import Path
 
-from machines import Machine, remove_machines, start_machines
-
-
-def expect(machine: Machine, command: str, part: str, code: int = 0) -> str:
-    """Returns the output, which has to contain a part, with errors."""
-    result = machine.attempt(f"{command} 2>&1")
-    if result.returncode != code or part not in result.stdout:
-        sys.exit(f"{machine.name}: `{command}` ended with {result.returncode}, and not with {code} and {part!r}:\n{result.stdout}")
-    return result.stdout
-
-
-def join_lines(said: str) -> list[str]:
-    return re.findall(r"sudo (starling setup --join .*)", said)
+from machines import Machine, expect, join_lines, remove_machines, start_machines
 
 
 def set_up(a: Machine, b: Machine, c: Machine) -> None:

@@ -12,11 +12,8 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
+from authority import NAME, common_serial, start_authority, wait_for_renewal
 from machines import Machine, remove_machines, start_machines
-
-NAME = "starling.example"
-# Of each certificate, in seconds. It is renewed when a third of this is left, but only four times in a week.
-LIFETIME = 180
 
 # Asks one server without a pause, until a file exists: over new connections, over one that stays open, and by writes.
 LOAD = """
@@ -57,22 +54,6 @@ print("begun", flush=True)
 for thread in threads: thread.join()
 print(json.dumps({"answers": answers, "longest": longest, "failures": failures[:5], "failed": len(failures)}))
 """
-
-
-def start_authority(machine: Machine) -> str:
-    """Returns its own certificate, by which the servers know it."""
-    place = {"listenAddress": "0.0.0.0:14000", "managementListenAddress": "0.0.0.0:15000", "httpPort": 80, "tlsPort": 443}
-    own = {"certificate": "/own.pem", "privateKey": "/own.key", "certificateValidityPeriod": LIFETIME}
-    settings = json.dumps({"pebble": {**place, **own}})
-    machine.run(
-        "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout /own.key -out /own.pem -days 9 "
-        f"-subj /CN=authority -addext subjectAltName=DNS:authority 2>&1 && echo '{settings}' > /pebble.json"
-    )
-    # Whoever asks for a certificate, the authority comes to the first server.
-    machine.run(f"echo '10.0.0.1 {NAME}' >> /etc/hosts")
-    machine.run("systemd-run --unit=pebble -E PEBBLE_VA_NOSLEEP=1 -E PEBBLE_WFE_NONCEREJECT=0 pebble -config /pebble.json")
-    machine.run("until curl -skf https://localhost:15000/roots/0 -o /roots.pem; do sleep 0.1; done")
-    return machine.run("cat /own.pem")
 
 
 class Stopwatch:
@@ -143,30 +124,11 @@ def check_pages(authority: Machine, machines: list[Machine]) -> None:
         sys.exit(f"not all vote: {members}")
 
 
-def serial(authority: Machine, machine: Machine) -> str:
-    shown = f"openssl s_client -connect {machine.address}:443 -servername {NAME} </dev/null 2>/dev/null"
-    return authority.run(f"{shown} | openssl x509 -noout -serial")
-
-
-def common_serial(authority: Machine, machines: list[Machine]) -> str:
-    """Of the certificate that all machines have, once one of them has passed it on."""
-    for _ in range(120):
-        serials = {serial(authority, machine) for machine in machines}
-        if len(serials) == 1:
-            return serials.pop()
-        time.sleep(1)
-    sys.exit(f"the servers have different certificates: {serials}")
-
-
 def check_renewal(authority: Machine, machines: list[Machine]) -> None:
     """The last server is off meanwhile, and gets the new certificate when it is back."""
     before = common_serial(authority, machines)
     machines[-1].run("systemctl stop starling@c")
-    deadline = time.monotonic() + 2 * LIFETIME
-    while common_serial(authority, machines[:-1]) == before:
-        if time.monotonic() > deadline:
-            sys.exit("nobody renews the certificate")
-        time.sleep(2)
+    wait_for_renewal(authority, machines[:-1], before)
     machines[-1].run("systemctl start starling@c")
     common_serial(authority, machines)
     print("one server renewed the certificate, and all use it")
@@ -220,11 +182,11 @@ def check_lost_data(machine: Machine) -> None:
 
 def main() -> None:
     authority, *machines = start_machines(Path(sys.argv[1]), authority=9, a=1, b=2, c=3)
-    trusted = start_authority(authority)
+    # Whoever asks for a certificate, the authority comes to the first server.
+    authority.run(f"echo '10.0.0.1 {NAME}' >> /etc/hosts")
+    start_authority(authority, machines)
+    hosts = "".join(f"{each.address} {NAME}\n" for each in machines)
     for machine in machines:
-        hosts = "".join(f"{each.address} {NAME}\n" for each in machines) + f"{authority.address} authority\n"
-        (machine.root / "usr/local/share/ca-certificates/authority.crt").write_text(trusted, encoding="ascii")
-        machine.run("update-ca-certificates")
         machine.run(f"printf '{hosts}' >> /etc/hosts")
     set_up(authority, machines)
     check_pages(authority, machines)

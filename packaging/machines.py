@@ -1,6 +1,7 @@
 """Machines of their own on this one: each has a root, a network card and systemd as its first process. Nothing of them is seen outside."""
 
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -38,10 +39,15 @@ exec env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin container=starling /lib/systemd/s
 """
 
 
-def start_machines(package: Path, **numbers: int) -> list["Machine"]:
-    """Starts machines with the package in /root. Their names are given with the last numbers of their addresses."""
+def start_machines(package: Path, *downloads: str, **numbers: int) -> list["Machine"]:
+    """Starts machines with the package in /root. Their names are given with the last numbers of their addresses.
+
+    The machines have no network, but `apt-get install` finds the `downloads` in its cache.
+    """
     if os.environ.get("STARLING_ISOLATED") != "yes":
         make_base(package)
+        if downloads:
+            install(f"apt-get update -q && apt-get install -y -q --download-only {' '.join(downloads)}")
         isolate()
     remove_machines()
     make_bridge()
@@ -146,3 +152,15 @@ class Machine:
         if result.returncode != 0:
             sys.exit(f"{self.name}: `{command}` ended with {result.returncode}:\n{result.stdout}{result.stderr}")
         return result.stdout
+
+
+def expect(machine: Machine, command: str, part: str, code: int = 0) -> str:
+    """Returns the output, which has to contain a part, with errors."""
+    result = machine.attempt(f"{command} 2>&1")
+    if result.returncode != code or part not in result.stdout:
+        sys.exit(f"{machine.name}: `{command}` ended with {result.returncode}, and not with {code} and {part!r}:\n{result.stdout}")
+    return result.stdout
+
+
+def join_lines(said: str) -> list[str]:
+    return re.findall(r"sudo (starling setup --join .*)", said)

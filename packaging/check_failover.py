@@ -1,0 +1,258 @@
+"""The site's name follows the living machines, in both ways of docs/administration/failover.md.
+
+    sudo python3 packaging/check_failover.py .build/package/starling_*.deb
+    sudo python3 packaging/check_failover.py .build/release/starling floating
+
+A program instead of a package needs no libvips. `dns`, `floating` or `ipv6` choose parts. See machines.py and internet.py.
+"""
+
+import os
+import re
+import sys
+import time
+from pathlib import Path
+
+import debian_package
+from authority import NAME, common_serial, start_authority, wait_for_renewal
+from contents import Program
+from internet import Call, Internet, reconnect, silence, write
+from machines import NETWORK, Machine, expect, join_lines, remove_machines, start_machines
+
+# New connections must be normal this many seconds after a machine has fallen silent.
+LIMIT = 15
+FLOATING = f"{NETWORK}.100"
+SITE = f"starling setup --yes --machines 3 --public-address https://{NAME} --acme --acme-server https://authority:14000/dir"
+ZONE = f"/etc/starling/failover/zones/{NAME}"
+WORKS = "Checked: the failover works."
+
+
+def records(said: str) -> list[str]:
+    return re.findall(r"^  (\S+\. (?:NS|A|AAAA) \S+)$", said, re.MULTILINE)
+
+
+def enter_records(internet: Internet, machine: Machine) -> None:
+    """Enters the records that the check prints. Then it has to pass."""
+    internet.enter(records(expect(machine, "starling failover check", "does not work yet", code=1)))
+    machine.wait("starling failover check")
+
+
+def report(way: str, calls: list[Call]) -> None:
+    failed = [call.began for call in calls if not call.is_normal]
+    if not failed:
+        sys.exit(f"{way}: no call noticed the silent machine, so nothing was measured")
+    later = [call.seconds_to_connect for call in calls if call.began > max(failed)]
+    if max(failed) > LIMIT or not later:
+        sys.exit(f"{way}: calls are not normal after {LIMIT} s: {[call for call in calls if not call.is_normal]}")
+    print(f"{way}: new connections of curl are normal after {max(failed):.1f} s; later ones took at most {max(later):.1f} s")
+
+
+def check_silence(way: str, internet: Internet, silent: Machine, others: list[Machine]) -> None:
+    before = common_serial(internet.machine, [silent, *others])
+    report(way, internet.visit_without(silent))
+    wait_for_renewal(internet.machine, others, before)
+    print(f"{way}: the certificate was renewed without {silent.name}")
+
+
+def check_last_survivor(way: str, internet: Internet, silent: Machine, survivor: Machine) -> None:
+    """Without a majority, no server is ready. The survivor still serves readers."""
+    calls = internet.visit_without(silent)
+    survivor.run("! curl -skf https://localhost/readyz")
+    # Resolvers need longer if two of three name servers are silent.
+    if not all(call.status == "200" for call in calls[-8:]):
+        sys.exit(f"{way}: visitors do not reach the last machine: {calls}")
+    print(f"{way}: without a majority, visitors reach the last machine")
+
+
+def reset(machines: list[Machine]) -> None:
+    for machine in machines:
+        machine.run("starling setup --reset --force --yes")
+        machine.run("! test -e /etc/starling/failover && ! pgrep -f '^/usr/sbin/(gdnsd -c|keepalived .*starling)'")
+        machine.run("! ls /etc/systemd/system/*.wants/ | grep starling")
+
+
+# Health-checked DNS
+
+
+def check_taken_port(machine: Machine) -> None:
+    """The operator's own gdnsd is in the way at first. Afterwards, it runs beside Starling's."""
+    machine.run("apt-get install -y gdnsd && systemctl restart gdnsd && mkdir -p /etc/gdnsd")
+    expect(machine, f"{SITE} --dns-failover", f"port 53 of {machine.address} is in use", code=1)
+    machine.run("! test -e /etc/starling/a.yaml")
+    write(machine, "/etc/gdnsd/config", "options => { listen => 127.0.0.53 }\n")
+    machine.run("systemctl restart gdnsd")
+
+
+def set_up_dns(internet: Internet, a: Machine, b: Machine, c: Machine) -> None:
+    internet.enter([])
+    check_taken_port(b)
+    # The operator learns the records from the first run, so that one cannot get a certificate.
+    internet.enter(records(expect(a, f"umask 077; {SITE} --dns-failover", "has no certificate", code=1)))
+    to_b, to_c = join_lines(expect(a, "starling setup --yes --machines 3", WORKS))
+    expect(b, to_b, f"glue record for b.ns.{NAME} ({b.address}) is missing")
+    expect(c, to_c, "Server c runs")
+    enter_records(internet, a)
+    for machine in (a, b, c):
+        internet.expect(f"@{machine.address} {NAME}", {a.address, b.address, c.address})
+        machine.run(f"""echo '@ TXT "mine"' >> {ZONE}""")
+    print("dns: three name servers, with a certificate")
+
+
+def check_members(internet: Internet, a: Machine, b: Machine, c: Machine, d: Machine) -> None:
+    """d replaces c, and then moves. The other machines follow by themselves."""
+    a.wait("starling cluster remove c")
+    d.run(join_lines(a.run("starling cluster invite d"))[0] + " --yes")
+    for machine in (a, b, c, d):
+        internet.expect(f"@{machine.address} {NAME} NS", {f"{name}.ns.{NAME}." for name in "abd"})
+    expect(a, "starling failover check", f"an NS record leads to {c.address}, which is no member", code=1)
+    moved = f"{NETWORK}.5"
+    a.run(f"starling cluster move d={moved}:7440")
+    d.run(f"ip address add {moved}/24 dev eth0 && starling setup --yes --address {moved}")
+    for address in (a.address, b.address, moved):
+        internet.expect(f"@{address} {NAME}", {a.address, b.address, moved})
+    enter_records(internet, a)
+    print("dns: the name servers followed a replacement and a move")
+
+
+def check_own_records(internet: Internet, machine: Machine) -> None:
+    """The records have outlasted changes of the members. A mistake in them is named, and stops nothing."""
+    internet.expect(f"@{machine.address} {NAME} TXT", {'"mine"'})
+    machine.run(f"echo 'www A mistake' >> {ZONE}")
+    expect(machine, "starling failover check", "gdnsd refuses the files", code=1)
+    machine.wait('journalctl -u starling-dns-update | grep -q "gdnsd refuses"')
+    internet.expect(f"@{machine.address} {NAME} TXT", {'"mine"'})
+    machine.run(f"sed -i s/mistake/192.0.2.7/ {ZONE}")
+    internet.expect(f"@{machine.address} www.{NAME}", {"192.0.2.7"})
+    machine.run("apt-get remove -y starling && ! systemctl is-active starling-dns && dpkg -i /root/starling_*.deb")
+    machine.run("systemctl is-active starling-dns && systemctl is-active starling-dns-update.timer")
+    print("dns: the operator's records stayed")
+
+
+def check_change_of_way(internet: Internet, machines: list[Machine]) -> None:
+    for machine in machines:
+        expect(machine, f"starling setup --yes --floating-address {FLOATING}", "will stop being a name server")
+        machine.run("! systemctl is-active starling-dns starling-dns-update.timer")
+    enter_records(internet, machines[0])
+    for machine in machines:
+        expect(machine, "starling setup --yes --no-failover", f"will stop taking {FLOATING}")
+        machine.run(f"! ip address | grep -F {FLOATING}/")
+    expect(machines[0], "starling setup --yes --dns-failover", "Do the same on the machines of b and d")
+    internet.expect(f"@{machines[0].address} {NAME} TXT", {'"mine"'})
+    print("an existing site changed the way, turned it off, and turned it on again")
+
+
+def check_dns(internet: Internet, a: Machine, b: Machine, c: Machine, d: Machine) -> None:
+    set_up_dns(internet, a, b, c)
+    check_silence("dns", internet, a, [b, c])
+    check_last_survivor("dns", internet, b, c)
+    internet.expect(f"@{c.address} {NAME}", {c.address})
+    reconnect(a)
+    reconnect(b)
+    check_members(internet, a, b, c, d)
+    check_own_records(internet, a)
+    check_change_of_way(internet, [a, b, d])
+    reset([a, b, c, d])
+    a.run(f"grep mine /etc/starling/a.before-*/failover/zones/{NAME} && ! systemctl is-enabled gdnsd")
+    b.run("grep 127.0.0.53 /etc/gdnsd/config && systemctl is-active gdnsd && systemctl is-enabled gdnsd")
+
+
+# A floating address
+
+
+def holder(machines: list[Machine], address: str = FLOATING) -> Machine:
+    """Waits until exactly one of the machines has the address."""
+    for _ in range(120):
+        holders = [machine for machine in machines if f" {address}/" in machine.run("ip address")]
+        if len(holders) == 1:
+            return holders[0]
+        time.sleep(0.5)
+    sys.exit(f"{[machine.name for machine in holders]} have the floating address")
+
+
+def check_refusals(internet: Internet, machine: Machine) -> None:
+    for address, reason in (
+        ("192.0.2.10", "is in no network of this machine"),
+        (machine.address, "is in use by server a"),
+        (internet.machine.address, "is in use by another machine"),
+    ):
+        expect(machine, f"{SITE} --floating-address {address}", reason, code=2)
+    machine.run("! test -e /etc/starling/a.yaml && ! test -e /etc/starling/failover")
+
+
+def check_floating(internet: Internet, a: Machine, b: Machine, c: Machine, _: Machine) -> None:
+    machines = [a, b, c]
+    check_refusals(internet, a)
+    own = "vrrp_instance own {\n interface eth0\n virtual_router_id 51\n virtual_ipaddress {\n 10.0.0.51/32\n }\n}\n"
+    b.run("apt-get install -y keepalived")
+    write(b, "/etc/keepalived/keepalived.conf", own)
+    b.run("systemctl restart keepalived")
+    internet.enter(records(a.run(f"{SITE} --floating-address {FLOATING} --dry-run")))
+    for machine, line in zip((b, c), join_lines(expect(a, f"{SITE} --floating-address {FLOATING}", WORKS)), strict=True):
+        expect(machine, line, WORKS)
+    first = holder(machines)
+    others = [machine for machine in machines if machine is not first]
+    check_silence("floating", internet, first, others)
+    second = holder(others)
+    check_last_survivor("floating", internet, second, next(machine for machine in others if machine is not second))
+    reconnect(first)
+    reconnect(second)
+    for machine in machines:
+        machine.wait("curl -skf https://localhost/readyz")
+    leaving = holder(machines)
+    staying = [machine for machine in machines if machine is not leaving]
+    staying[0].run(f"starling cluster remove {leaving.name}")
+    holder(staying)
+    leaving.wait(f"! ip address | grep -qF {FLOATING}/")
+    print("floating: a removed server's machine gave the address up")
+    reset(machines)
+    b.run("systemctl is-active keepalived && ip address | grep -F 10.0.0.51/ && systemctl stop keepalived")
+
+
+# IPv6
+
+
+def check_ipv6(internet: Internet, a: Machine, b: Machine, c: Machine, _: Machine) -> None:
+    addresses = {machine: f"2001:db8::{number}" for number, machine in enumerate((a, b, c, internet.machine), start=1)}
+    for machine, address in addresses.items():
+        machine.run(f"ip address add {address}/64 dev eth0 nodad")
+    floating = "2001:db8::100"
+    expect(a, f"{SITE} --floating-address {addresses[internet.machine]}", "is in use by another machine", code=2)
+    setup = f"{SITE} --address {addresses[a]} --dns-failover"
+    internet.enter(records(a.run(f"{setup} --dry-run")))
+    for machine, line in zip((b, c), join_lines(expect(a, setup, WORKS)), strict=True):
+        expect(machine, line, "IPv4 for all servers or IPv6 for all", code=2)
+        machine.run(f"{line} --address {addresses[machine]}")
+    enter_records(internet, a)
+    silence(c)
+    internet.expect(f"{NAME} AAAA", {addresses[a], addresses[b]})
+    reconnect(c)
+    for machine in (a, b, c):
+        machine.run(f"starling setup --yes --floating-address {floating}")
+    enter_records(internet, a)
+    report("ipv6, floating", internet.visit_without(silent := holder([a, b, c], floating)))
+    reconnect(silent)
+    reset([a, b, c])
+
+
+def package(given: Path) -> Path:
+    # The second start of this program, in its namespaces, needs no package.
+    if given.suffix == ".deb" or os.environ.get("STARLING_ISOLATED") == "yes":
+        return given
+    return debian_package.build(Program.at(given), Path(".build/package/without-pictures"), has_pictures=False)
+
+
+def main() -> None:
+    parts = {"dns": check_dns, "floating": check_floating, "ipv6": check_ipv6}
+    if len(sys.argv) < 2 or not set(sys.argv[2:]) <= set(parts):
+        sys.exit(__doc__)
+    downloads = ("unbound", *debian_package.FAILOVER.split(", "))
+    world, *machines = start_machines(package(Path(sys.argv[1])), *downloads, world=9, a=1, b=2, c=3, d=4)
+    start_authority(world, machines)
+    internet = Internet(world, machines)
+    for machine in machines:
+        machine.run("dpkg -i /root/starling_*.deb")
+    for part in sys.argv[2:] or parts:
+        parts[part](internet, *machines)
+    remove_machines()
+
+
+main()

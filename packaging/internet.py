@@ -1,0 +1,106 @@
+"""The world around the servers of check_failover.py: the zone above the site's name, a resolver, and a visitor."""
+
+import sys
+import time
+from dataclasses import dataclass
+
+from authority import NAME
+from machines import NETWORK, Machine, run
+
+REGISTRY = f"{NETWORK}.8"
+PARENT_ZONE = f"$TTL 1\n@ SOA registry hostmaster 1 7200 1800 259200 1\n@ NS registry\nregistry A {REGISTRY}\n"
+RESOLVER = """server:
+  interface: {address}
+  access-control: {address}/24 allow
+  module-config: iterator
+  local-zone: . refuse
+  local-zone: example. transparent
+stub-zone:
+  name: example.
+  stub-addr: {registry}
+remote-control:
+  control-enable: yes
+  control-interface: /run/unbound.ctl
+"""
+
+# A call is normal if it gets the page, and has found the name and connected within this time, in seconds.
+NORMAL = 2.0
+# For how long the visitor calls after a machine has fallen silent, in seconds.
+WATCH = 25
+# Each call is a new process, four times a second. A call that hangs does not delay the others.
+CALLS = """
+end=$((SECONDS + {watch}))
+while ((SECONDS < end)); do
+    curl -s -m 12 --cacert /roots.pem -o /dev/null -w "$EPOCHREALTIME %{{http_code}} %{{time_connect}}\\n" https://{name}/about &
+    sleep 0.25
+done
+wait
+"""
+
+
+@dataclass(frozen=True)
+class Call:
+    # Seconds after the machine fell silent.
+    began: float
+    status: str
+    seconds_to_connect: float
+
+    @property
+    def is_normal(self) -> bool:
+        return self.status == "200" and self.seconds_to_connect < NORMAL
+
+
+class Internet:
+    """One machine plays all parts."""
+
+    def __init__(self, machine: Machine, servers: list[Machine]) -> None:
+        self.machine = machine
+        machine.run(f"ip address add {REGISTRY}/24 dev eth0 && mkdir -p /etc/gdnsd/zones /etc/unbound")
+        write(machine, "/etc/gdnsd/config", f"options => {{ listen => {REGISTRY} }}\n")
+        write(machine, "/etc/gdnsd/zones/example", PARENT_ZONE)
+        machine.run("apt-get install -y gdnsd unbound bind9-dnsutils")
+        write(machine, "/etc/unbound/unbound.conf", RESOLVER.format(address=machine.address, registry=REGISTRY))
+        machine.run("systemctl restart gdnsd unbound")
+        for each in (machine, *servers):
+            write(each, "/etc/resolv.conf", f"nameserver {machine.address}\n")
+        # Behind a router, a dead machine causes no errors. Here a failed ARP request would end connections early.
+        for server in servers:
+            hardware = server.run("cat /sys/class/net/eth0/address").strip()
+            machine.run(f"ip neighbor replace {server.address} lladdr {hardware} dev eth0 nud permanent")
+
+    def enter(self, records: list[str]) -> None:
+        """Replaces the site's records in the zone above it, and skips the time that resolvers would need to notice."""
+        write(self.machine, "/etc/gdnsd/zones/example", PARENT_ZONE + "$TTL 3600\n" + "".join(f"{each}\n" for each in records))
+        self.machine.run("gdnsdctl reload-zones && unbound-control flush_zone example && unbound-control flush_infra all")
+
+    def ask(self, question: str) -> set[str]:
+        return set(self.machine.attempt(f"dig +short +time=2 +tries=1 {question}").stdout.splitlines())
+
+    def expect(self, question: str, answer: set[str]) -> None:
+        """Waits for this answer, for up to a minute."""
+        deadline = time.monotonic() + 60
+        while (found := self.ask(question)) != answer:
+            if time.monotonic() > deadline:
+                sys.exit(f"the answer to `dig {question}` is {found}, and not {answer}")
+            time.sleep(0.5)
+
+    def visit_without(self, server: Machine) -> list[Call]:
+        """Silences a machine, and calls the site meanwhile."""
+        self.machine.wait(f"curl -sf -m 5 --cacert /roots.pem -o /dev/null https://{NAME}/about")
+        silence(server)
+        silent = time.time()
+        lines = self.machine.run(CALLS.format(watch=WATCH, name=NAME)).splitlines()
+        return [Call(float(began) - silent, status, float(seconds)) for began, status, seconds in map(str.split, lines)]
+
+
+def write(machine: Machine, path: str, text: str) -> None:
+    (machine.root / path.lstrip("/")).write_text(text, encoding="utf-8")
+
+
+def silence(machine: Machine) -> None:
+    """Drops all packets to and from the machine. Its link stays up, so it notices nothing."""
+    run("ip", "link", "set", f"to-{machine.name}", "nomaster")
+
+
+def reconnect(machine: Machine) -> None:
+    run("ip", "link", "set", f"to-{machine.name}", "master", "bridge")
