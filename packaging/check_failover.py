@@ -246,7 +246,8 @@ def main() -> None:
         sys.exit(__doc__)
     downloads = ("unbound", *debian_package.FAILOVER.split(", "))
     world, *machines = start_machines(package(Path(sys.argv[1])), *downloads, world=9, a=1, b=2, c=3, d=4)
-    start_authority(world, machines)
+    # The four certificates that servers order in a row must outlast the longest part.
+    start_authority(world, machines, lifetime=300)
     internet = Internet(world, machines)
     for machine in machines:
         machine.run("dpkg -i /root/starling_*.deb")
