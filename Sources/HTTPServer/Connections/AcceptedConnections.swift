@@ -59,15 +59,18 @@ struct AcceptedConnections<Child: ServerChildChannel>: Service {
     }
 
     private func listen() async throws -> NIOAsyncChannel<Child.Value, Never> {
+        // The task that takes the accepted connections waits behind all busy ones. The listener must not stop accepting meanwhile.
+        let backlog = Int(ListeningSocket.backlog)
         let channel = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .serverChannelInitializer { [limit = connections.limit] channel in
                 channel.eventLoop.makeCompletedFuture {
-                    try channel.pipeline.syncOperations.addHandler(
-                        AvailableConnectionsChannelHandler(maxConnections: limit))
+                    try channel.pipeline.syncOperations.addHandler(AcceptLimit(limit))
                 }
             }
             .childChannelOption(ChannelOptions.allowRemoteHalfClosure, value: true)
-            .bind(socket.descriptor) { [child, logger] in child.setup(channel: $0, logger: logger) }
+            .bind(
+                socket.descriptor, serverBackPressureStrategy: .init(lowWatermark: backlog, highWatermark: 2 * backlog)
+            ) { [child, logger] in child.setup(channel: $0, logger: logger) }
         socket.widen()
         return channel
     }

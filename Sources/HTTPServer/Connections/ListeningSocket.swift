@@ -55,7 +55,7 @@ package struct ListeningSocket: Sendable {
         self.descriptor = descriptor
     }
 
-    private static func address(of descriptor: CInt) -> SocketAddress? {
+    static func address(of descriptor: CInt) -> SocketAddress? {
         var storage = sockaddr_storage()
         var length = socklen_t(MemoryLayout<sockaddr_storage>.size)
         let isKnown = withUnsafeMutablePointer(to: &storage) { pointer in
