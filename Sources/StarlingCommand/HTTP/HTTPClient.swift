@@ -55,24 +55,7 @@ struct HTTPClient: Sendable {
         token: String = "", within time: Duration = .seconds(30), sink: (@Sendable ([UInt8]) -> Void)? = nil,
         progress: (@Sendable (Response) -> Void)? = nil
     ) async throws -> Response {
-        let group = MultiThreadedEventLoopGroup.singleton
-        let response = group.next().makePromise(of: Response.self)
-        let encryption = isSecure ? try Encryption(host) : nil
-        let bootstrap = ClientBootstrap(group: group).connectTimeout(.seconds(5)).channelInitializer { channel in
-            channel.eventLoop.makeCompletedFuture {
-                let pipeline = channel.pipeline.syncOperations
-                if let encryption { try pipeline.addHandler(encryption.handler()) }
-                try pipeline.addHTTPClientHandlers()
-                try pipeline.addHandler(ResponseReader(response, progress, sink))
-            }
-        }
-        let channel: any Channel
-        do {
-            channel = try await bootstrap.connect(host: host, port: port).get()
-        } catch {
-            response.fail(error)
-            throw CLIError(.unavailable, "\(address) cannot be reached: \(error)")
-        }
+        let (channel, response) = try await connect(progress, sink)
         let bytes = file.map { ByteBuffer(bytes: $0) } ?? ByteBuffer(string: body ?? "")
         var head = HTTPRequestHead(version: .http1_1, method: method ?? (body == nil ? .GET : .POST), uri: path)
         head.headers = [
@@ -91,10 +74,33 @@ struct HTTPClient: Sendable {
         let late = channel.eventLoop.scheduleTask(in: TimeAmount(time)) { channel.close(promise: nil) }
         defer { late.cancel() }
         do {
-            return try await response.futureResult.get()
+            return try await response.get()
         } catch {
             let problem = TLSFailure(error).map { "cannot be used: \($0)" } ?? "did not answer: \(error)"
             throw CLIError(.unavailable, "\(address) \(problem)")
+        }
+    }
+
+    /// Connects to the first of the host's addresses that answers. NIO tries another one every 250 ms, and closes the connections that lose the race.
+    /// So each connection needs its own promise of a response.
+    private func connect(
+        _ progress: (@Sendable (Response) -> Void)?, _ sink: (@Sendable ([UInt8]) -> Void)?
+    ) async throws -> (any Channel, EventLoopFuture<Response>) {
+        let encryption = isSecure ? try Encryption(host) : nil
+        let bootstrap = ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connectTimeout(.seconds(5))
+        do {
+            return try await bootstrap.connect(host: host, port: port) { channel in
+                channel.eventLoop.makeCompletedFuture { () throws -> (any Channel, EventLoopFuture<Response>) in
+                    let pipeline = channel.pipeline.syncOperations
+                    if let encryption { try pipeline.addHandler(encryption.handler()) }
+                    try pipeline.addHTTPClientHandlers()
+                    let response = channel.eventLoop.makePromise(of: Response.self)
+                    try pipeline.addHandler(ResponseReader(response, progress, sink))
+                    return (channel, response.futureResult)
+                }
+            }
+        } catch {
+            throw CLIError(.unavailable, "\(address) cannot be reached: \(error)")
         }
     }
 
@@ -167,7 +173,8 @@ private final class ResponseReader: ChannelInboundHandler {
         }
     }
 
-    func channelInactive(context: ChannelHandlerContext) {
+    /// NIO calls this for every closed connection, also for one that was never established.
+    func handlerRemoved(context: ChannelHandlerContext) {
         if !isOver { promise.fail(HungUp()) }
         isOver = true
     }
