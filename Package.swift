@@ -172,6 +172,7 @@ let package = Package(
                 tls("NIOSSL", "swift-nio-ssl"),
                 nioCore, nioPosix,
                 nioHTTP1,
+                server("NIOTLS", "swift-nio"),
                 server("NIOWebSocket", "swift-nio"),
                 server("NIOHTTPTypes", "swift-nio-extras"),
                 httpTypes,

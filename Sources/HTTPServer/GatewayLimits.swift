@@ -19,6 +19,10 @@ package enum GatewayLimits {
     package static let unreadBytes = 128 << 20
     /// Seconds after which a connection without a request is closed.
     package static let idleSeconds = 75
+    /// The same for a connection over which a browser loads our pages. See `BrowserWatch`.
+    package static let browserIdleSeconds = 2
+    /// Requests of browsers whose ids the server remembers at the same time.
+    package static let arrivedRequests = 65_536
 
     // MARK: Readers
 
@@ -72,6 +76,8 @@ package enum GatewayLimits {
 
     /// Seconds between two heartbeats on an event stream.
     package static let heartbeatSeconds = 15
+    /// The streams of pages have this many heartbeats in the same time, so that a page notices a dead machine within seconds.
+    package static let pageBeats = 5
     /// Bytes of one message that a client sends on a WebSocket.
     package static let messageBytes = 16 << 10
     /// Messages of a client that the server has not handled yet.

@@ -8,7 +8,7 @@ import TupleSpace
 /// Server-sent events: the changes to matching tuples, from a position on. Each event's `id:` is its position, so a client that reconnects with
 /// `Last-Event-ID` continues without gaps or repeats. A browser's EventSource does so by itself.
 extension TupleRoutes {
-    /// - forPage: whether heartbeats are events named `beat`, which the script of a page can hear. Programs would take these for changes.
+    /// - forPage: whether heartbeats are frequent events named `beat`, which the script of a page can hear. Programs would take these for changes.
     /// - isWelcome: called at each heartbeat to ask whether the client may still listen.
     package func events(
         _ context: RequestContext, forPage: Bool = false,
@@ -30,12 +30,13 @@ extension TupleRoutes {
 
         let ticket = try openRequests.enter(.stream, for: context.caller.name)
         let stream = try await store.events(matching: template, in: context.parameter("space"), after: position)
-        response.body = ResponseBody { [heartbeat] writer in
+        let pause = forPage ? heartbeat / GatewayLimits.pageBeats : heartbeat
+        response.body = ResponseBody { writer in
             let queue = EventQueue(startingAt: position, heartbeat: forPage ? "event: beat\ndata:" : ": heartbeat")
             let pump = Task {
                 do {
                     try await ticket.run(on: context.connection) {
-                        try await queue.pump(stream, heartbeat: heartbeat, while: isWelcome)
+                        try await queue.pump(stream, heartbeat: pause, while: isWelcome)
                     }
                 } catch { queue.fail(error) }
             }

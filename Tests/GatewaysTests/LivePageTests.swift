@@ -128,6 +128,17 @@ struct LivePageTests {
         }
     }
 
+    @Test("a page hears five heartbeats in the time of a program's one")
+    func frequentHeartbeats() async throws {
+        // At a program's pace, four heartbeats would take 20 seconds.
+        try await withPeople(heartbeat: .seconds(5)) { alice, _ in
+            let connection = try await open(alice.client, "/live", as: alice)
+            let start = ContinuousClock.now
+            for _ in 0...4 { _ = try #require(await connection.read(until: "data: {")) }
+            #expect(ContinuousClock.now - start < .seconds(19))
+        }
+    }
+
     @Test("it ends when its reader is signed out")
     func signedOut() async throws {
         try await withPeople(heartbeat: .milliseconds(20)) { alice, _ in
@@ -182,7 +193,7 @@ struct LivePageTests {
     @Test("the script is one file, small, in which no module takes another's names")
     func script() throws {
         let text = String(decoding: Asset.script.bytes, as: UTF8.self)
-        #expect(text.utf8.count < 36_000 && !text.contains("\nimport ") && !text.contains("\nexport "))
+        #expect(text.utf8.count < 36_000 && !text.contains("import {") && !text.contains("export "))
         var names: Set<Substring> = []
         for module in PageScript.modules {
             let source = String(decoding: Resource.bytes("\(module).js"), as: UTF8.self)

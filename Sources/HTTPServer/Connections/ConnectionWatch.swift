@@ -113,6 +113,9 @@ package struct Connection: Sendable {
     /// Whether the client uses TLS with this server.
     var isEncrypted: Bool { open?.isEncrypted ?? false }
 
+    /// Whether the client is no trusted proxy, and no browser's request with this id has arrived at this server.
+    func lacksRequest(_ id: String) -> Bool { open?.isProxy == false && connections?.arrivals.lacks(id) == true }
+
     /// Notes the client for whom a proxy sends a request; nil once the request is answered.
     func note(client: NetworkAddress?) {
         if let open { connections?.note(open, bears: client) }

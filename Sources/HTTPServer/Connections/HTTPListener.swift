@@ -86,7 +86,9 @@ package struct HTTPListener: Sendable {
         let plain = HTTP1Channel(
             responder: answer,
             configuration: .init(
-                additionalChannelHandlers: [ConnectionWatch(), ClientWatch(connections), UnreadBody()],
+                additionalChannelHandlers: [
+                    ConnectionWatch(), BrowserWatch(connections), ClientWatch(connections), UnreadBody(),
+                ],
                 idleTimeout: .seconds(Int64(GatewayLimits.idleSeconds)),
                 httpDecoderConfiguration: .init(
                     maxHeaderFieldSize: GatewayLimits.headerFieldBytes,

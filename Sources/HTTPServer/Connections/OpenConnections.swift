@@ -11,6 +11,7 @@ package final class OpenConnections: Sendable {
     let limit: Int
     /// The maximum number of connections of one address.
     let share: Int
+    let arrivals = ArrivedRequests()
     /// Proxies may open any number of connections. Each one counts for the client whose request it carries.
     private let proxies: TrustedProxies
     /// The maximum bytes of answers that the clients of one address have not read.

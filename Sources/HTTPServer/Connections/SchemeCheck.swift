@@ -19,14 +19,17 @@ final class SchemeCheck: Sendable {
     }
 
     /// Call this on the connection's event loop, before TLS sees any data.
-    /// - first: the connection's first byte. HTTP begins with a capital letter, and TLS with the number 22 (RFC 8446, 5.1).
-    fileprivate func begin(_ channel: any Channel, with first: UInt8) {
+    /// - bytes: the connection's first bytes. HTTP begins with a capital letter, and TLS with the number 22 (RFC 8446, 5.1).
+    fileprivate func begin(_ channel: any Channel, with bytes: ByteBufferView) {
+        guard let first = bytes.first else { return }
         if !hasCertificate {
             if first == 22 { reportTLS(at: channel.localAddress?.port ?? 0) }
         } else if (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(first) {
             removeTLS(from: channel)
         } else {
             connections.connection(of: channel)?.isEncrypted = true
+            guard BrowserRequest.isBrowserHello(bytes) else { return }
+            try? channel.pipeline.syncOperations.handler(type: BrowserWatch.self).noteBrowserHello(on: channel)
         }
     }
 
@@ -46,7 +49,7 @@ final class SchemeCheck: Sendable {
     }
 }
 
-/// Passes a connection's first byte to the check, and then leaves the pipeline, so that it costs nothing later.
+/// Passes a connection's first bytes to the check, and then leaves the pipeline, so that it costs nothing later.
 private final class FirstByte: ChannelInboundHandler, RemovableChannelHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer
@@ -56,7 +59,7 @@ private final class FirstByte: ChannelInboundHandler, RemovableChannelHandler {
     init(_ check: SchemeCheck) { self.check = check }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        if let first = unwrapInboundIn(data).readableBytesView.first { check.begin(context.channel, with: first) }
+        check.begin(context.channel, with: unwrapInboundIn(data).readableBytesView)
         context.fireChannelRead(data)
         context.pipeline.syncOperations.removeHandler(context: context, promise: nil)
     }

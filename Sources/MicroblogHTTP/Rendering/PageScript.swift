@@ -4,11 +4,18 @@ import HTTPServer
 package enum PageScript {
     /// The modules in their order. Each comes after those that it imports.
     package static let modules = [
-        "texts", "times", "menus", "lost", "renew", "live", "pictures", "drafts", "compose", "elsewhere", "names",
+        "texts", "times", "menus", "patience", "lost", "renew", "live", "pictures", "drafts", "compose", "elsewhere",
+        "names",
         "send", "marks", "gallery", "keys", "cluster", "copy", "once", "previews",
     ]
 
-    static let bytes = Array("\"use strict\";\n(() => {\n\(modules.map(body).joined())})();\n".utf8)
+    static let bytes = file(of: modules)
+    /// The service worker's script.
+    static let worker = file(of: ["patience", "worker"])
+
+    private static func file(of modules: [String]) -> [UInt8] {
+        Array("\"use strict\";\n(() => {\n\(modules.map(body).joined())})();\n".utf8)
+    }
 
     /// Signs that can lose their spaces outside of strings.
     private static let signs = [
@@ -21,7 +28,9 @@ package enum PageScript {
         return source.split(separator: "\n").compactMap { line -> String? in
             let line = line.drop { $0 == " " }
             if line.hasPrefix("import ") || line.hasPrefix("//") { return nil }
-            return packed(line.hasPrefix("export ") ? line.dropFirst("export ".count) : line) + "\n"
+            // After these signs, a line break means nothing.
+            let end = line.hasSuffix("{") || line.hasSuffix(";") || line.hasSuffix(",") ? "" : "\n"
+            return packed(line.hasPrefix("export ") ? line.dropFirst("export ".count) : line) + end
         }.joined()
     }
 

@@ -38,8 +38,11 @@ extension WebPages {
             let listening = Task {
                 _ = try? await ticket.run(on: context.connection) {
                     try await listen(to: changes, as: user) { signal in
-                        // A heartbeat also reports changes. So it may replace one, but must not be replaced.
-                        if case .dropped(.heartbeat) = source.yield(signal) { source.yield(.heartbeat) }
+                        // A signal takes the place of the one that waits, so it must include it.
+                        var signal = signal
+                        while case .dropped(let older) = source.yield(signal), !signal.isSuperset(of: older) {
+                            signal.formUnion(older)
+                        }
                     }
                 }
                 source.finish()
@@ -47,13 +50,16 @@ extension WebPages {
             defer { listening.cancel() }
             var last = ""
             for await signal in signals {
-                let news = (try? await news(list, behind: newest, for: user))?.text ?? last
+                var text = last
+                if signal.contains(.change), let now = try? await news(list, behind: newest, for: user) {
+                    text = now.text
+                }
                 // Heartbeats repeat the state, because the page's script cannot hear comments. A change that this reader may not see sends nothing.
                 // Otherwise it would reveal that others write to each other.
-                if !news.isEmpty, news != last || signal == .heartbeat {
-                    try await writer.write(ByteBuffer(string: "data: \(news)\n\n"))
+                if !text.isEmpty, text != last || signal.contains(.heartbeat) {
+                    try await writer.write(ByteBuffer(string: "data: \(text)\n\n"))
                 }
-                last = news
+                last = text
                 try await Task.sleep(for: Self.pause)
             }
             try await writer.finish(nil)
@@ -61,8 +67,12 @@ extension WebPages {
         return response
     }
 
-    private enum Signal {
-        case change, heartbeat
+    private struct Signal: OptionSet {
+        let rawValue: UInt8
+        /// The numbers may have changed.
+        static let change = Signal(rawValue: 1)
+        /// The page must get an event, even if the numbers are the same.
+        static let heartbeat = Signal(rawValue: 2)
     }
 
     /// The pause between two events for one page.
@@ -80,10 +90,13 @@ extension WebPages {
             }
             group.addTask { [microblog, heartbeat = tuples.heartbeat] in
                 while true {
-                    // No change reports a session that ended elsewhere, so check it here.
-                    try await Task.sleep(for: heartbeat)
+                    for _ in 0..<GatewayLimits.pageBeats {
+                        try await Task.sleep(for: heartbeat / GatewayLimits.pageBeats)
+                        signal(.heartbeat)
+                    }
+                    // No change reports a session that ended elsewhere, or a filter that has expired, so check them here.
                     if let user, await !microblog.sessions.isSignedIn(user) { return }
-                    signal(.heartbeat)
+                    signal(.change)
                 }
             }
             // The first task that ends also ends the other.

@@ -312,6 +312,9 @@ extension WebPages {
                 say("A post is saved only when more than half of the servers have it. Your text is still here."),
                 say("Wait until enough servers are back, or try another server of the cluster, and press Post again."),
             ]
+        case .busy:
+            form.problemsTitle = say("Too busy right now")
+            form.problems = [say("Your text is still here. Press Post to try again.")]
         case .limitReached where viewer.user != nil:
             form.problemsTitle = say("Not posted")
             form.problems = [

@@ -30,6 +30,7 @@ from browsing import (
     sign_in,
     token,
 )
+from outages import get_past_faults
 
 SECRET, HERE, THERE, PID = sys.argv[1], sys.argv[2], sys.argv[3], int(sys.argv[4])
 # Colours, width, and whether there is script: all pages are tried so. On a phone in the dark most goes wrong.
@@ -528,6 +529,7 @@ def journey(browser):
     watch_the_tuplespace(alice, bob)
     many_tabs(alice)
     outlive_a_machine(browser, bob)
+    get_past_faults(alice.context, HERE)
     sign_out_elsewhere(bob)
     hear_as_an_app(browser, alice)
     read_on(bob)

@@ -1,6 +1,8 @@
 import { make, parse, say } from "./texts.js";
 import { listen } from "./live.js";
 import { look } from "./lost.js";
+import { delay } from "./patience.js";
+import { askPage } from "./renew.js";
 import { tellTimes } from "./times.js";
 
 // What happens in a space of the tuplespace, the newest first.
@@ -23,20 +25,25 @@ if (events) {
 
 // The cluster page renews itself in place, but not under the reader's fingers.
 const servers = document.querySelector("[data-refresh]");
+let refusals = 0;
 const refresh = async () => {
+  let reply = null;
   try {
     const isBusy = servers.contains(document.activeElement) || !getSelection().isCollapsed || document.hidden;
     if (!isBusy) {
-      const reply = await fetch(servers.dataset.refresh, { cache: "no-store", signal: AbortSignal.timeout(10000) });
+      reply = await askPage(servers.dataset.refresh, { cache: "no-store" });
       const renewed = parse(await reply.text()).querySelector("[data-refresh]");
-      if (renewed) servers.replaceChildren(...renewed.childNodes);
+      // This throws if the server has sent an error page.
+      servers.replaceChildren(...renewed.childNodes);
+      refusals = 0;
       tellTimes();
       servers.classList.remove("stale");
     }
   } catch {
     servers.classList.add("stale");
+    refusals += 1;
     look();
   }
-  setTimeout(refresh, 2000);
+  setTimeout(refresh, refusals ? delay(Math.min(refusals, 3), reply) : 2000);
 };
 if (servers) setTimeout(refresh, 2000);

@@ -1,5 +1,6 @@
 import { all, make, say } from "./texts.js";
-import { look } from "./lost.js";
+import { delay } from "./patience.js";
+import { look, note } from "./lost.js";
 import { goTo, load, renew } from "./renew.js";
 
 // Hears what a server tells. A browser opens six connections to one server, so only a page that somebody sees holds one.
@@ -7,35 +8,42 @@ import { goTo, load, renew } from "./renew.js";
 export const listen = (address, kinds, hear) => {
   let source = null;
   let timer = 0;
+  let failures = 0;
   const close = () => {
     clearTimeout(timer);
-    if (source) source.close();
+    source?.close();
     source = null;
   };
   const again = () => {
     close();
     open();
   };
-  // Servers send an event every 15 seconds. After a longer silence, their machine may be off, and a proxy may know another server.
-  const wait = (time = 40000) => {
+  // The look also gets rid of connections to a dead machine.
+  const retry = (time) => {
+    close();
+    failures += 1;
+    timer = setTimeout(() => look().then(open), time);
+  };
+  // Servers send an event every 3 seconds. After a longer silence, their machine may be off. They may also be busy, so the page gets more patient.
+  const wait = () => {
     clearTimeout(timer);
-    timer = setTimeout(again, time);
+    timer = setTimeout(retry, 4000 + delay(Math.min(2 * failures, 5)), 0);
   };
   const open = () => {
     if (source || document.hidden || !address()) return;
     source = new EventSource(address());
+    const steady = Date.now() + 20000;
     wait();
     for (const kind of kinds) {
       source.addEventListener(kind, (event) => {
+        if (Date.now() > steady) failures = 0;
         wait();
+        note(true);
         hear(event);
       });
     }
-    source.addEventListener("error", ({ target }) => {
-      // The browser connects again by itself, unless the server refused it.
-      wait(target.readyState === 2 ? 10000 : 40000);
-      look();
-    });
+    // The browser would connect again by itself, but without backing off. A refusal has the state 2, and its `Retry-After` cannot be read.
+    source.addEventListener("error", ({ target }) => retry(delay(failures + (target.readyState === 2 ? 3 : 0))));
   };
   document.addEventListener("visibilitychange", again);
   addEventListener("pagehide", close);

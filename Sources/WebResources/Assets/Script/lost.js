@@ -1,20 +1,26 @@
-import { all, memory } from "./texts.js";
+import { all } from "./texts.js";
+import { delay, pause, probe } from "./patience.js";
 
 const lost = document.getElementById("lost");
 // The page that a browser shows when no server answers.
 const offline = document.getElementById("offline");
 let nextLook = 0;
+let misses = 0;
+
+// Notes whether a server has answered, and plans the next look.
+export const note = (isThere) => {
+  if (lost && !offline) lost.hidden = isThere;
+  misses = isThere ? 0 : misses + 1;
+  clearTimeout(nextLook);
+  nextLook = setTimeout(look, isThere && !offline ? 20000 : delay(Math.min(misses, 2) + 1));
+};
 
 // Whether a server answers under this name; if not, the page says where to go on.
 export const look = async () => {
-  clearTimeout(nextLook);
-  let isThere = true;
-  if (!document.hidden) {
-    isThere = await fetch("/livez", { cache: "no-store", signal: AbortSignal.timeout(5000) }).then(({ ok }) => ok, () => false);
-    if (offline && isThere) location.reload();
-    if (lost && !offline) lost.hidden = isThere;
-  }
-  nextLook = setTimeout(look, isThere && !offline ? 20000 : 3000);
+  const { hidden } = document;
+  const isThere = hidden || await probe("/livez").then(({ ok }) => ok, () => false);
+  if (offline && isThere && !hidden) location.reload();
+  note(isThere);
   return isThere;
 };
 nextLook = setTimeout(look, offline ? 3000 : 20000);
@@ -23,6 +29,12 @@ if (offline) {
   // Resolved as a link, a path that begins with `//` would lead to any host.
   for (const link of all("a", offline)) [link.pathname, link.search] = [location.pathname, location.search];
 }
-// The worker loads another page. Do not make somebody's first visit wait for that: only those who stay or come back need it.
-if (memory.get("visited")) navigator.serviceWorker?.register("/worker.js").catch(() => {});
-memory.set("visited", "yes");
+// Pictures from a dead machine may hold all six connections, and the next page needs one. They load again in case this page stays.
+addEventListener("beforeunload", async () => {
+  await pause(700);
+  const loading = all("img[src]").filter((image) => !image.complete).map((image) => [image, image.src]);
+  for (const [image] of loading) image.removeAttribute("src");
+  await pause(4000);
+  for (const [image, address] of loading) image.src = address;
+});
+navigator.serviceWorker?.register("/worker.js").catch(() => {});

@@ -1,6 +1,6 @@
 import { all, make, parse, problem } from "./texts.js";
 import { look } from "./lost.js";
-import { goTo } from "./renew.js";
+import { askPage, goTo } from "./renew.js";
 
 // Buttons on posts and people are done in place, and so are votes. Forms that the server answers otherwise are sent as if there were no script.
 const plain = new WeakSet();
@@ -30,7 +30,7 @@ document.addEventListener("submit", async (event) => {
   if (isSet) button.ariaPressed = String(isSet !== "true");
   let renewed = null;
   try {
-    const reply = await fetch(address, { method: "POST", body, headers: { Accept: "text/html" }, signal: AbortSignal.timeout(15000) });
+    const reply = await askPage(address, { method: "POST", body });
     const page = parse(await reply.text());
     if (!reply.ok) {
       button.ariaPressed = isSet;
@@ -45,13 +45,13 @@ document.addEventListener("submit", async (event) => {
     // It is done, but the list has gone on without the post.
     if (post && !renewed && new URL(reply.url).pathname === location.pathname) {
       if (address.startsWith("/users/")) return leave(post);
-      const own = await fetch(post.querySelector(".when").href);
+      const own = await askPage(post.querySelector(".when").href);
       renewed = parse(await own.text()).getElementById(post.id);
     }
     // Somebody who is followed now is no longer among the people to follow. The button stays, so that it can be undone: their own page has it, too.
     const person = !post && !renewed && said && button.closest("li")?.querySelector("a");
     if (person) {
-      const own = await fetch(person.href);
+      const own = await askPage(person.href);
       renewed = parse(await own.text()).getElementById(address);
       renewed?.remove();
       renewed?.append(...button.querySelectorAll(".unseen"));

@@ -1,4 +1,5 @@
 import { all, make, say } from "./texts.js";
+import { pause } from "./patience.js";
 
 // Names of people and topics for whoever begins to write one, below the text.
 const begun = /(?:^|[^\p{L}\p{N}_/&@#])([@#][\p{L}\p{N}_]+)$/u;
@@ -32,7 +33,7 @@ document.addEventListener("input", async ({ target }) => {
   writing = target;
   begin = text;
   if (!text) return hide();
-  await new Promise((done) => setTimeout(done, 150));
+  await pause(150);
   // Somebody writes on meanwhile.
   if (begin !== text) return;
   const name = isName ? text.replace(/^@?/, "@") : text;

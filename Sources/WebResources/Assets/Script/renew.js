@@ -1,12 +1,15 @@
 import { all, parse } from "./texts.js";
+import { ask } from "./patience.js";
 import { tellTimes } from "./times.js";
 
 // A page that is open for days may be older than its server: then nothing new fits into it.
 const script = (page) => page.querySelector('script[src^="/assets/"]').src;
 export const fits = (page) => page.querySelector(".timeline") && script(page) === script(document);
 
+export const askPage = (address, options) => ask(address, { headers: { Accept: "text/html" }, ...options }, 15000);
+
 export const load = async (address) => {
-  const reply = await fetch(address, { headers: { Accept: "text/html" }, signal: AbortSignal.timeout(15000) });
+  const reply = await askPage(address);
   const page = parse(await reply.text());
   if (!reply.ok || !fits(page)) throw new Error("this is another page");
   return page;

@@ -3,20 +3,25 @@ import { forget, gist, isPicture, keep } from "./drafts.js";
 import { fill, prepare, write } from "./compose.js";
 import { follow } from "./live.js";
 import { look } from "./lost.js";
+import { ask, delay, pause } from "./patience.js";
 import { goTo, load, renew } from "./renew.js";
 
 // Says in the form how it stands with it.
 const tell = (form, ...words) => form.querySelector(".sending").replaceChildren(...words);
 
 // Until a server answers again, or somebody goes on at another one: see elsewhere.js. Meanwhile they may write on.
-const wait = async (form) => {
+// reason: the heading of the server's refusal, if there is one.
+const wait = async (form, time, reason) => {
   const line = form.querySelector(".sending");
-  // Once, for who listens to it, however often it is tried.
-  line.textContent ||= say("Not posted yet. Keep this page open: your post will be sent as soon as a server answers.");
-  for (let isThere = false; !isThere && form.ariaBusy;) {
+  const text = reason
+    ? say("{1} – keep this page open: your text is still here, and will be sent again.", reason)
+    : say("Not posted yet. Keep this page open: your post will be sent as soon as a server answers.");
+  // Screen readers would read the same text again.
+  if (!line.textContent.startsWith(text)) line.textContent = text;
+  for (let isThere = false, rest = time; !isThere && form.ariaBusy; rest = delay(2)) {
     // The page also goes on when it was loaded anew.
     tabMemory.set("sending", gist(form));
-    await new Promise((done) => setTimeout(done, 3000));
+    await pause(rest);
     isThere = await look();
     const links = all("#lost a").map((link) => link.cloneNode(true));
     // Nobody loses the link that they are about to press.
@@ -25,24 +30,27 @@ const wait = async (form) => {
 };
 
 const deliver = async (form) => {
-  // A slow line needs longer than a server that is gone.
-  for (let patience = 15000; form.ariaBusy; patience = 60000) {
+  for (let failures = 0; form.ariaBusy; failures += 1) {
     const data = new FormData(form);
     const written = form.elements.message.value;
     const hasPictures = all("input[type=file]", form).some((input) => input.files.length > 0);
+    // A slow line needs longer than a server that is gone, and pictures may take very long.
+    const patience = hasPictures ? 0 : failures ? 60000 : 15000;
+    let reply = null;
+    let reason = "";
     try {
-      const reply = await fetch(form.getAttribute("action"), {
+      // The form's key makes one post of it, however often it arrives.
+      reply = await ask(form.getAttribute("action"), {
         method: "POST",
         body: form.enctype === "multipart/form-data" ? data : new URLSearchParams(data),
         // A redirect would not tell the script at which part of the page the post is.
         headers: { Accept: "text/html", Prefer: "return=minimal" },
-        // Pictures may take long over a slow line.
-        signal: hasPictures ? undefined : AbortSignal.timeout(patience),
-      });
+      }, patience);
       const page = parse(await reply.text());
       if (![502, 503, 504].includes(reply.status)) return { reply, page, written };
+      reason = page.querySelector(".problems strong, .error h1")?.textContent;
     } catch { /* nobody answered, or not to the end */ }
-    await wait(form);
+    await wait(form, delay(failures, reply), reason);
   }
   return {};
 };

@@ -1,22 +1,21 @@
-// Where no server answers under this name, the browser shows a page of ours, which leads to the others. All else goes past this.
-"use strict";
+import { ask } from "./patience.js";
+
+// The service worker gets clicks past a dead machine. If no server answers under this name, it shows a page of ours, which leads to the others.
 const page = "/offline";
 const keep = async () => (await caches.open("pages")).add(page);
 let isKept = false;
 
-self.addEventListener("install", (event) => {
-  self.skipWaiting();
-  event.waitUntil(keep());
-});
+self.addEventListener("install", () => self.skipWaiting());
 
 self.addEventListener("fetch", (event) => {
-  const { method, mode, url } = event.request;
+  const { method, mode, url, headers, referrer } = event.request;
   // Whoever takes their data along gets a file that may be large.
   if (mode !== "navigate" || method !== "GET" || new URL(url).pathname === "/account/data") return;
   const show = async () => {
     try {
-      const reply = await fetch(event.request);
-      // Anew each time that the browser starts this, as servers come and go.
+      // Forms lead back to the referrer. Unless it is given, the browser names this script instead.
+      const reply = await ask(event.request, { headers, referrer: referrer.startsWith(`${location.origin}/`) ? referrer : "" });
+      // A first visit does not load that page. It is loaded again whenever the browser starts the worker, because servers come and go.
       if (!isKept) event.waitUntil(keep().catch(() => {}));
       isKept = true;
       return reply;
