@@ -1,0 +1,1 @@
+"""Measures how long clients need to get past a dead machine."""
