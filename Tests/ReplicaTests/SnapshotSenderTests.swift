@@ -83,6 +83,35 @@ struct SnapshotSenderTests {
         #expect(has == total && sent < total * 5 / 4, "\(has) have arrived, \(sent) were sent")
     }
 
+    @Test("When a fast link becomes slow, copies do not pile up on it", arguments: [12, 60] as [UInt64])
+    func linkSlowsDown(bytesPerMillisecond slow: UInt64) {
+        var exchange = SnapshotSender()
+        let pace = SnapshotSender.Pace(
+            pieceBytes: 512 << 10, bytesPerSecond: 16 << 20, window: 4, patienceMilliseconds: 5_000)
+        let total: UInt64 = 1 << 30
+        var (sent, has): (UInt64, UInt64) = (0, 0)
+        var pieces: [(offset: UInt64, end: UInt64, arrives: UInt64)] = []
+        for now in stride(from: UInt64(1_000), to: 400_000, by: 5) {
+            // Consensus begins a stream again after it was given up.
+            _ = exchange.begin(to: peer, Self.place, now: time(now))
+            for read in exchange.pump(time(now), pace).reads {
+                let bytes = UInt64(read.maximumBytes)
+                exchange.pieceRead(peer, askedBytes: read.maximumBytes, bytes: read.maximumBytes, total: total)
+                let begins = max(now, pieces.last?.arrives ?? 0)
+                pieces.append((read.offset, read.offset + bytes, begins + bytes / (now < 2_000 ? 10_000 : slow)))
+                sent += bytes
+            }
+            while let first = pieces.first, first.arrives <= now {
+                pieces.removeFirst()
+                if first.offset <= has { has = max(has, first.end) }
+                _ = progress(&exchange, has, at: now)
+            }
+        }
+        let waiting = pieces.reduce(0) { $0 + $1.end - $1.offset }
+        #expect(waiting < 300_000, "\(waiting) bytes wait on the link")
+        #expect(sent - has < 3_000_000, "\(has) have arrived, \(sent) were sent")
+    }
+
     @Test("All streams together keep to the bytes a second, and each gets its turn")
     func pacing() {
         var exchange = SnapshotSender()

@@ -154,7 +154,8 @@ extension BlobExchange {
             case .waits, nil: continue
             case .asksAgain: lines[source, default: BlobLine()].fellSilent()
             case .isOver:
-                lines[source] = nil
+                // Keep the small window: the pieces may only be slow, and a new start would add to them.
+                lines[source, default: BlobLine()].fellSilent()
                 silent.insert(source)
                 fetches[id]?.leave(source)
             }

@@ -26,17 +26,24 @@ struct SnapshotSender: Sendable {
         var isDoubtful = false
         /// The number of successive answers without progress. They show that an earlier piece was lost.
         var repeats = 0
+        /// The end of the data that had been sent before sending was last restarted.
+        var sentBefore: UInt64 = 0
+        /// Up to this offset, answers without progress are caused by needless copies, and show no loss.
+        var doubledUpTo: UInt64?
+
+        static let smallestPiece = 4 << 10
 
         var hasUnderWay: Bool { next > acknowledged }
 
         /// Adapts the size of pieces to the time between the last two.
         mutating func adaptPieces(to nanoseconds: UInt64) {
             if nanoseconds < 100_000_000 { pieceBytes = min(2 * pieceBytes, 1 << 20) }
-            if nanoseconds > 500_000_000 { pieceBytes = max(pieceBytes / 2, 8 << 10) }
+            if nanoseconds > 500_000_000 { pieceBytes = max(pieceBytes / 2, Self.smallestPiece) }
         }
 
         mutating func beginAgain(at now: MonotonicTime) {
-            if let less = fallsBackTo { acknowledged = less }
+            sentBefore = max(sentBefore, next)
+            if let less = fallsBackTo { (acknowledged, sentBefore, doubledUpTo) = (less, 0, nil) }
             // If only the receiver's final answer is missing, send the last byte again.
             next = min(acknowledged, (total ?? 1) - 1)
             window = 1
@@ -64,6 +71,8 @@ struct SnapshotSender: Sendable {
     mutating func begin(to peer: NodeID, _ place: SnapshotPlaceInLog, now: MonotonicTime) -> Bool {
         guard outgoing[peer] == nil else { return false }
         outgoing[peer] = Outgoing(index: place.index, term: place.term, progressAt: now, begunAgainAt: now)
+        // Pieces of an interrupted stream may still occupy the link.
+        if unfinished[peer] != nil { outgoing[peer]?.pieceBytes = Outgoing.smallestPiece }
         unfinished[peer] = nil
         return true
     }
@@ -91,7 +100,11 @@ struct SnapshotSender: Sendable {
         if nextOffset > stream.acknowledged {
             stream.adaptPieces(to: now.since(stream.progressAt))
             stream.acknowledged = nextOffset
-            stream.next = max(stream.next, nextOffset)
+            if nextOffset > stream.next {
+                // An earlier piece has arrived, so the restart was needless, and the pieces after it will arrive too (as in RFC 5682).
+                stream.next = max(stream.sentBefore, nextOffset)
+                stream.doubledUpTo = stream.next
+            }
             stream.window = window
             stream.progressAt = now
             stream.begunAgainAt = now
@@ -103,8 +116,8 @@ struct SnapshotSender: Sendable {
             stream.fallsBackTo = nextOffset
         } else {
             stream.repeats += 1
-            // Do this only once for each offset.
-            if stream.repeats == 2, stream.hasUnderWay { stream.beginAgain(at: now) }
+            let showsLoss = stream.doubledUpTo.map { stream.acknowledged > $0 } ?? true
+            if stream.repeats == 2, stream.hasUnderWay, showsLoss { stream.beginAgain(at: now) }
         }
         return nil
     }
@@ -173,7 +186,11 @@ struct SnapshotSender: Sendable {
             if balance <= 0 { (stream.progressAt, stream.begunAgainAt) = (now, now) }
         }
         let patience = pace.patienceMilliseconds * 1_000_000
-        if now.since(stream.begunAgainAt) > patience / 5 { stream.beginAgain(at: now) }
+        if now.since(stream.begunAgainAt) > patience / 5 {
+            // The pieces may only be slow. A small copy adds little to the link, and its answer shows what the receiver has.
+            stream.pieceBytes = Outgoing.smallestPiece
+            stream.beginAgain(at: now)
+        }
         outgoing[peer] = stream
         return now.since(stream.progressAt) > patience
     }
