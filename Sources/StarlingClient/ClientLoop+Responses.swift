@@ -62,19 +62,20 @@ extension ClientLoop {
             return giveUp(id)
         }
         if entry.troubleSince == nil { entry.troubleSince = now }
-        // A keep-alive is not urgent. It must not drive the client from server to server while none of them finds a leader.
-        let pause: UInt64 = entry.isKeepAlive ? 2_000 : min(300, 10 << UInt64(min(entry.refusals, 5)))
+        let pause = entry.pause(after: failure.code)
         entry.resendAt = now + pause + UInt64.random(in: 0...pause / 4)
         pending[id] = entry
         backingOff.append(id)
-        // A server that finds no leader may be cut off. A busy server may be the only busy one, so leave it after some refusals.
+        // A server that finds no leader may be cut off. A busy server may be the only busy one, so leave it after some refusals. But
+        // leave seldom: the next server gets all unanswered requests again.
         let isCutOff =
             switch failure.code {
-            case .busy: entry.refusals % 4 == 0
+            case .busy: entry.refusals >= 3 && now >= leftBusyAt + 2_000
             case .unknownToken, .sessionWindowFull: false
             default: true
             }
         guard isCutOff, servers.count > 1, let connection, now >= connection.startedAt + 50 else { return }
+        if failure.code == .busy { leftBusyAt = now }
         leaveAfterFrame = connection.generation
     }
 

@@ -96,6 +96,7 @@ extension ClientLoop {
         let sentOn = entry.sentOn
         entry.sentOn = 0
         entry.mayBeDone = true
+        entry.repetitions += 1
         var wireID = id
         if case .query = entry.request.body, entry.request.wait != .none {
             // The server may still have the first read, which waits for a match. End it, and send the new one under another id,

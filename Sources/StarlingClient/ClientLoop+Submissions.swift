@@ -132,17 +132,21 @@ extension ClientLoop {
     func sendCancel(of id: UInt64) {
         guard let header = pending[id]?.header, let state = sessions[header.session] else { return }
         pending[id]?.cancelSentAt = now
-        sendOwn(.cancel(sequence: header.sequence), state, .nobody)
+        let cancelID = sendOwn(.cancel(sequence: header.sequence), state, .nobody)
+        pending[id]?.cancelID = cancelID
     }
 
     /// Sends a command of the loop's own. It does not wait in the session's queue, because the window always has room to cancel the waiting takes.
-    func sendOwn(_ operation: Operation, _ state: SessionState, _ completion: Request.Completion) {
+    /// - Returns: the id of the request.
+    @discardableResult
+    func sendOwn(_ operation: Operation, _ state: SessionState, _ completion: Request.Completion) -> UInt64 {
         var writer = ByteWriter(reserving: 16)
         operation.encode(into: &writer)
         let request = Request(
             id: inbox.makeID(), body: .command(session: state.id, operation: writer.take()), completion: completion)
         outstandingBytes += request.byteCount
         begin(request, state)
+        return request.id
     }
 
     // MARK: Subscriptions

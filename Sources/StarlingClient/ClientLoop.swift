@@ -52,6 +52,8 @@ final class ClientLoop {
     var reviewAt: UInt64 = 0
     /// The generation of the connection to leave after the current frame; 0 if there is none.
     var leaveAfterFrame: UInt64 = 0
+    /// When the client last left a server because it was busy.
+    var leftBusyAt: UInt64 = 0
     /// The reason why the client left the last server. Operations that fail without a server report it.
     var lastTrouble = "no server has been tried yet"
 
@@ -145,7 +147,10 @@ final class ClientLoop {
             {
                 unanswered.append(id)
             }
-            if entry.isCancelled, now >= entry.cancelSentAt + 250 { cancelAgain.append(id) }
+            // One `cancel` at a time is enough: the loop repeats it until it has an answer.
+            if entry.isCancelled, now >= entry.cancelSentAt + 250, pending[entry.cancelID] == nil {
+                cancelAgain.append(id)
+            }
         }
         for id in overdue.sorted() { giveUp(id) }
         for id in unanswered.sorted() { sendAgain(id) }

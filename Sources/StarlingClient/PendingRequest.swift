@@ -15,12 +15,16 @@ struct PendingRequest {
     /// The number of refusals in a row.
     var refusals = 0
     var lastRefusal: Failure?
+    /// How often the request was sent again because a living server did not answer it.
+    var repetitions = 0
     /// The earliest time for the next attempt.
     var resendAt: UInt64 = 0
     /// The time since which no server accepts the request. Nil once a server has had it for a while.
     var troubleSince: UInt64?
     var isCancelled = false
     var cancelSentAt: UInt64 = 0
+    /// The id of the latest `cancel` for this request; 0 if there was none.
+    var cancelID: UInt64 = 0
     /// For a subscription: the position up to which all events have been received.
     var position: Position?
 
@@ -48,10 +52,18 @@ struct PendingRequest {
     /// How long to wait for the answer of a server that is alive. After this time, the server has probably dropped the request or its answer, and the
     /// client sends it again. Nil means forever.
     ///
-    /// A repeated command costs the cluster nothing, because the cluster knows its number. But a long one occupies the link. So it
-    /// gets the time that it takes at 800 kbit/s.
+    /// A repetition occupies the link. So a request also gets the time that its bytes take at 800 kbit/s, and twice the time after a repetition.
     func patience(silence: UInt64) -> UInt64? {
-        usualPatience(silence).map { $0 + UInt64(request.byteCount / 100) }
+        let doublings = request.wait == .none ? UInt64(min(repetitions, 3)) : 0
+        return usualPatience(silence).map { ($0 + UInt64(request.byteCount / 100)) << doublings }
+    }
+
+    /// The milliseconds to wait after a refusal. The pause doubles up to a limit. An election ends soon, but an overload ends only if clients wait.
+    func pause(after code: Failure.Code) -> UInt64 {
+        // A keep-alive is not urgent. It must not drive the client from server to server while none of them finds a leader.
+        if isKeepAlive { return 2_000 }
+        let doublings = UInt64(min(refusals, 5))
+        return code == .busy ? min(1_000, 50 << doublings) : min(300, 10 << doublings)
     }
 
     private func usualPatience(_ silence: UInt64) -> UInt64? {

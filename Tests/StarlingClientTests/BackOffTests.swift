@@ -1,0 +1,49 @@
+import StarlingClient
+import Testing
+import TupleSpace
+
+@Suite("A client of an overloaded cluster", .timeLimit(.minutes(5)))
+struct BackOffTests {
+    private static let job = ExactlyOnceTests.job(1)
+
+    @Test("waits longer after each refusal, seldom changes the server, and reports busy in the end")
+    func busy() async throws {
+        let cluster = try TestCluster(servers: 3)
+        defer { cluster.stop() }
+        let settings = ExactlyOnceTests.settings { ($0.operationTimeout, $0.silence) = (3_000, 10_000) }
+        let client = try StarlingClient(servers: cluster.endpoints, settings: settings)
+        _ = try await client.write(Self.job, to: "jobs")
+        cluster.setAll { $0.refusal = .busy }
+        let before = cluster.counters
+        await withTaskGroup(of: Void.self) { group in
+            for _ in 0..<20 {
+                group.addTask {
+                    let failure = await #expect(throws: Failure.self) { try await client.write(Self.job, to: "jobs") }
+                    #expect(failure?.code == .busy || failure?.code == .outcomeUnknown)
+                }
+            }
+        }
+        let after = cluster.counters
+        #expect(after.requests - before.requests <= 20 * 9)
+        #expect(after.hellos - before.hellos <= 2)
+        cluster.setAll { $0.refusal = nil }
+        _ = try await client.write(Self.job, to: "jobs")
+        await client.close()
+    }
+
+    @Test("has one cancellation of a take under way at a time")
+    func cancellation() async throws {
+        let cluster = try TestCluster()
+        defer { cluster.stop() }
+        let client = try StarlingClient(
+            servers: cluster.endpoints, settings: ExactlyOnceTests.settings { $0.silence = 10_000 })
+        let take = Task { try await client.take(ExactlyOnceTests.anyJob, from: "jobs", timeout: .forever, key: nil) }
+        while cluster.machine.waiterCount == 0 { try await Task.sleep(for: .milliseconds(10)) }
+        cluster.setAll { $0.lostReplies = 100 }
+        let before = cluster.counters.commandsApplied
+        take.cancel()
+        try await Task.sleep(for: .milliseconds(1_500))
+        #expect(cluster.counters.commandsApplied - before <= 1)
+        await client.close()
+    }
+}
