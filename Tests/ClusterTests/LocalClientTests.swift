@@ -39,4 +39,15 @@ struct LocalClientTests {
         client.deliver(token.rawValue, LocalClient.Answer(reply: .done, position: Position(index: 1, ordinal: 0)))
         await acknowledgement.value
     }
+
+    @Test("After an unknown outcome, only a command that may hold a tuple is sent again", arguments: [true, false])
+    func unknownOutcome(holds: Bool) throws {
+        var state = LocalClient.State()
+        state.session = ClientSession(SessionID(1))
+        let begun = state.begin([], for: holds ? .hold : .reply, as: "", nil)
+        let command = try #require(begun).command
+        state.replied(.failed(Failure(.outcomeUnknown, "too slow")), to: command)
+        #expect(state.askAgain.count == (holds ? 1 : 0))
+        #expect(state.session?.isAcknowledged(command.header.sequence) == !holds)
+    }
 }

@@ -220,14 +220,14 @@ extension LocalClient.State {
         case .done: undo(command.purpose.next, in: id)
         case .sessionOver: session = nil
         case .again(let mayBeDone):
-            if mayBeDone || command.purpose.isSettling {
-                // Send the command again, so that a tuple that was taken for nobody goes back.
+            if mayBeDone && command.purpose == .hold || command.purpose.isSettling {
+                // Send the command again, so that a tuple that was taken for nobody goes back. Other commands would only add to an overload.
                 guard !isClosed else { return }
                 var command = command
                 command.mayBeDone = true
                 askAgain.append(command)
             } else {
-                undo(session?.giveUp(sequence, isTake: false, mayBeDone: false), in: id)
+                undo(session?.giveUp(sequence, isTake: false, mayBeDone: mayBeDone), in: id)
             }
         case .unknown: undo(session?.giveUp(sequence, isTake: command.purpose == .hold, mayBeDone: true), in: id)
         }
