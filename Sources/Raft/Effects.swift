@@ -21,7 +21,8 @@ public enum Input: Sendable {
     /// Like `tick`, after this process has been paused. Messages from that time have not been processed yet, so silence of the others means nothing.
     case wake(MonotonicTime)
     /// A peer's log is on its disk up to `last`, and committed up to `commit` as far as the peer knows. `commit` is 0 if the peer did not say.
-    case peerLog(NodeID, last: LogIndex, commit: LogIndex)
+    /// The peer made this report after the time `madeAfter` of this server's clock.
+    case peerLog(NodeID, last: LogIndex, commit: LogIndex, madeAfter: MonotonicTime = .zero)
     /// A peer remembers that this server had all entries up to this index, committed and on its disk. The peer was in this term.
     case reminded(of: LogIndex, in: Term)
 }
@@ -64,8 +65,9 @@ public struct Effects: Sendable {
     public var membersChanged = false
     /// The target of a transfer of leadership that did not succeed in time. This server remains leader.
     public var transferFailed: NodeID?
-    /// Members that have lost committed entries from their disks. Tell each of them (`Input.reminded`) that it had everything up to the index.
-    public var reminders: [(peer: NodeID, index: LogIndex)] = []
+    /// Members that report fewer committed entries than they had. Tell each of them (`Input.reminded`) that it had everything up to the index.
+    /// Unless `isCertain`, the report may only be late.
+    public var reminders: [(peer: NodeID, index: LogIndex, isCertain: Bool)] = []
     /// This server once had everything up to `had`, but its log now ends at `has`. It does not vote until the others have repaired it.
     public var forgotten: (had: LogIndex, has: LogIndex)?
     public var lostEntries: LostEntries?

@@ -130,6 +130,10 @@ public struct Mutations: OptionSet, Sendable {
 
     // MARK: Messages and snapshots
 
+    /// A late report of a peer's log counts as proof that the peer has lost entries (healthy servers are called damaged).
+    public static let lateReportsBelieved = Mutations(rawValue: 1 << 61)
+    /// A silent follower gets no urgent heartbeats unless many entries are on their way (a slow link causes elections).
+    public static let heartbeatsWaitBehindData = Mutations(rawValue: 1 << 62)
     /// 35: a server accepts messages to other nodes, and of other clusters.
     public static let foreignMessagesTaken = Mutations(rawValue: 1 << 56)
     /// 30: a snapshot is installed although this server has committed as much.

@@ -48,8 +48,8 @@ public struct Node: Sendable {
     var ballots = Ballots()
     var preVoteRound: PreVoteRound?
 
-    /// The index up to which each member had committed entries on its disk.
-    var remembered: [NodeID: LogIndex] = [:]
+    /// The index up to which each member had committed entries on its disk, and when this server learned that.
+    var remembered: [NodeID: (index: LogIndex, at: MonotonicTime)] = [:]
 
     // Timing.
     let startedAt: MonotonicTime
@@ -133,8 +133,8 @@ public struct Node: Sendable {
         case .connectionLost(let peer): connectionLost(to: peer, into: &effects)
         case .wake(let time):
             tick(time, heedsSilence: settings.mutations.contains(.pauseIsSilence), into: &effects)
-        case .peerLog(let peer, let last, let commit):
-            heedLog(of: peer, last: last, commit: commit, into: &effects)
+        case .peerLog(let peer, let last, let commit, let madeAfter):
+            heedLog(of: peer, last: last, commit: commit, madeAfter: madeAfter, into: &effects)
         case .reminded(let index, let term): heedReminder(of: index, in: term, into: &effects)
         }
     }
@@ -189,6 +189,8 @@ extension Node {
     public var lastIndex: LogIndex { log.last }
     /// The index up to which the log is on this server's disk.
     public var durableIndex: LogIndex { durability.durable }
+    /// The nanoseconds for which the oldest unfinished write has waited for the disk.
+    public var diskDelay: UInt64 { durability.oldestAge(at: now) }
     /// The configuration in force, which is the latest appended one.
     public var configuration: Configuration { log.latestConfiguration.configuration }
     /// False while the log is damaged. The storage must remember the damage across restarts until this is true again.

@@ -65,7 +65,6 @@ extension Replica {
         if !leads, wasLeader {
             leaseClock.stop()
             sessions.stop()
-            commands.endLeadership()
             effects.notices.append(.lostLeadership(raft.term))
             for peer in snapshots.sender.endAll() { followUps.append(.snapshotSent(to: peer, index: nil)) }
         }
@@ -75,8 +74,20 @@ extension Replica {
             if raft.leader == nil { leaderlessSince = now }
             effects.notices.append(.leaderChanged(raft.leader, raft.term))
             requests.askAgain()
+            restartCommands()
             if raft.leader != nil { sendAllAgain() }
         }
+    }
+
+    private mutating func restartCommands() {
+        commands.changeLeader(at: now)
+        (overload.lag, overload.delay) = (ApplyLag(), 0)
+        tuneWindows()
+        guard let leader = raft.leader else { return }
+        guard leader == id else { return beginForwarding(to: leader) }
+        // The uncommitted entries of earlier terms occupy the window too.
+        commands[.short].window.collect(max(raft.uncommittedBytes, 1), nil)
+        commands.dispatch(as: raft.lastIndex.rawValue, at: now)
     }
 
     private mutating func membersChanged() {
@@ -87,6 +98,7 @@ extension Replica {
         wrongClocks = wrongClocks.filter { reachable.contains($0.key) }
         compareClocks()
         snapshots.sender.keep(reachable)
+        commands.unconfirmed = commands.unconfirmed.filter { reachable.contains($0.key) }
         digests.keep(raft.configuration.members.map(\.id))
         guard isRemoved, !wasRemoved else { return wasRemoved = isRemoved }
         wasRemoved = true

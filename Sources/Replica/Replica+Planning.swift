@@ -38,12 +38,13 @@ extension Replica {
     /// Whether the next pass should come at once, because there is something to apply or to answer, or because reads wait for the present time.
     public var needsAnotherPass: Bool {
         !reads.deferred.isEmpty && readPause == nil || raft.readsAwaitTick
+            || commands.batch.isEmpty && (commands[.short].canAdvance || commands[.long].canAdvance)
             || snapshots.installing == nil && (!applying.entries.isEmpty || reads.long.canBegin)
     }
 
     /// Whether there is work that continues in every pass, or that waits for something else than a time.
     private var hasUnplannedWork: Bool {
-        if commands.postponed != nil || commands.long.byteCount > 0 || reads.rounds.hasGathered { return true }
+        if commands.postponed != nil || commands.queuedBytes > 0 || reads.rounds.hasGathered { return true }
         if subscriptions.areCatchingUp || !snapshots.sender.outgoing.isEmpty || !requests.isIdle { return true }
         // After its start, a server hurries to hear the others.
         return standstill.isRecent || now.since(startedAt) < 1_000_000_000 || isLeader && awaitsClocks
@@ -75,7 +76,7 @@ extension Replica {
             !settings.mutations.contains(.deadlinesNotPlanned)
         else { return MonotonicTime(nanoseconds: .max) }
         // After a proposal, the leader waits until it is applied.
-        if commands.expiryProposedAt != nil { return now.advanced(byMilliseconds: Self.expiryMilliseconds) }
+        if commands.isExpiryProposed { return now.advanced(byMilliseconds: Self.expiryMilliseconds) }
         return now.advanced(byMilliseconds: deadline > lease ? min(deadline - lease, Self.longestPause) : 0)
     }
 }

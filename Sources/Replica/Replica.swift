@@ -31,6 +31,7 @@ public struct Replica: Sendable {
     // MARK: Clients
 
     var commands: CommandQueue
+    var overload = Overload()
     var applying = ApplyQueue()
     var applied = Applied()
     var reads = ReadQueue()
@@ -97,7 +98,7 @@ public struct Replica: Sendable {
         leaderlessSince = now
         clocksAwaitedSince = now
         snapshots = SnapshotState(newest: recovered.snapshot)
-        commands = CommandQueue(settings)
+        commands = CommandQueue(settings, seed: seed)
         requests = ClusterRequestQueue(seed: seed)
         random = SplitMix(seed: ~seed)
         raft = Node(id: id, cluster: cluster, recovered: recovered, settings: settings.raft, now: now, seed: seed)
@@ -136,6 +137,8 @@ public struct Replica: Sendable {
     /// False after damage to the log, until the other servers have repaired it.
     public var mayVote: Bool { raft.mayVote }
     public var pendingCommandCount: Int { commands.pending.count }
+    /// The size of this server's unanswered commands.
+    public var pendingCommandBytes: Int { commands.pending.byteCount }
     /// The number of commands on their way to the state machine, without those that wait there.
     public var commandsUnderWay: Int { commands.pending.underWayCount }
     /// The feature level of the configuration in force.
@@ -181,7 +184,7 @@ public struct Replica: Sendable {
 
     /// Notes that the connection to a peer broke, as far as the transport can tell.
     public mutating func connectionLost(_ peer: NodeID) {
-        if peer == raft.leader { commands.forwardingLostAt = now }
+        loseForwarded(to: peer)
         step(.connectionLost(peer))
     }
 
@@ -222,6 +225,7 @@ public struct Replica: Sendable {
     /// Ends the first half of a pass: proposes the collected commands, forwards others to the leader, and begins a round of reads. Perform the
     /// effects after this call, and then call `applyCommitted`.
     public mutating func flush() {
+        advanceQueues()
         proposeBatch()
         sendForwarded()
         sendKeepAlives()

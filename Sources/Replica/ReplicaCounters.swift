@@ -6,6 +6,8 @@ public struct ReplicaCounters: Sendable {
     public internal(set) var appliedChanges: UInt64 = 0
     /// Commands answered `busy`, `no-leader` or `outcome-unknown`.
     public internal(set) var failedCommands: UInt64 = 0
+    /// The failed commands that were refused because the cluster could not commit them in time.
+    public internal(set) var refusedCommands: UInt64 = 0
     /// Messages of members that could not be used because of their contents.
     public internal(set) var refusedMessages: UInt64 = 0
     /// Bytes of snapshots that were sent to other servers.

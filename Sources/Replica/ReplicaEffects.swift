@@ -178,6 +178,9 @@ public enum Notice: Sendable, Equatable {
     case clockIsRight(NodeID)
     /// This server's wall clock was set, or its machine was suspended.
     case clockWasSet(byMilliseconds: Int64)
+    /// This server cannot commit in time, and refuses commands.
+    case overloaded(OverloadCause)
+    case overloadEnded
     /// A member sent a message that could not be used, for this reason. Reported at most once a second.
     case refused(from: NodeID, String)
 }

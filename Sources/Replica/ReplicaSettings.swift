@@ -4,14 +4,15 @@ import Raft
 /// Limits and intervals of one server. They do not affect the results of `apply`.
 public struct ReplicaSettings: Sendable, Equatable {
     public var raft = Settings()
-    /// A command fails if the state machine does not know it after this time, and a read fails if no leader has confirmed it.
+    /// A command fails if the state machine does not know it after this time, and a read fails if no leader has confirmed it. The time limits of
+    /// admission control are fractions of it: see `CommandQueue.init` and `tuneWindows()`.
     public var patienceMilliseconds: UInt64 = 4_000
     /// After this time without a leader, this server counts as cut off. Then this also replaces `patienceMilliseconds` for clients that can ask
     /// another server. It must be longer than an election.
     public var cutOffMilliseconds: UInt64 = 1_000
     /// If this server has not reached a client's position after this time, it asks the leader whether the position belongs to another history.
     public var doubtMilliseconds: UInt64 = 1_000
-    /// A command that has not been applied is sent to the leader again after this time.
+    /// If a forwarded command has no answer after this time, a follower checks whether it was lost, and then sends it again.
     public var resendMilliseconds: UInt64 = 1_000
     /// The time after which the outcome of an operator's request (a change of members, a transfer of leadership) counts as unknown.
     public var clusterPatienceMilliseconds: UInt64 = 10_000
@@ -19,8 +20,9 @@ public struct ReplicaSettings: Sendable, Equatable {
     public var voteRepairMilliseconds: UInt64 = 5_000
     /// A batch of this size is proposed at once, whatever else is under way.
     public var batchBytes = 512 << 10
-    /// The bytes of commands that the leader collects while the log takes no more. Further ones are answered `busy`.
+    /// The bytes of short commands, and of long ones, that may wait for room in the log or on the link to the leader. Further ones are answered `busy`.
     public var maximumBatchBytes = 16 << 20
+    public var maximumLongBytes = 64 << 20
     /// The bytes of entries to apply in one pass, which take some milliseconds. The last entry may exceed this.
     public var appliedBytesPerPass = 1 << 20
     /// The number of commands to apply before their clients are answered.
@@ -104,4 +106,8 @@ public struct ReplicaMutations: OptionSet, Sendable {
     public static let leaderTrustsItsClock = ReplicaMutations(rawValue: 1 << 7)
     /// The leader sleeps past the ends of leases and waits.
     public static let deadlinesNotPlanned = ReplicaMutations(rawValue: 1 << 8)
+    /// Servers send every unanswered command again at regular intervals, and the leader appends each copy.
+    public static let appendsRepetitions = ReplicaMutations(rawValue: 1 << 9)
+    /// Servers pass on every command at once, however slow the cluster is.
+    public static let admitsEverything = ReplicaMutations(rawValue: 1 << 10)
 }

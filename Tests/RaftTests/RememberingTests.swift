@@ -1,5 +1,6 @@
-import Raft
 import Testing
+
+@testable import Raft
 
 /// Servers whose data directory was put back from an older copy: they do not know it, and the others do.
 @Suite("Disks that went back in time")
@@ -88,6 +89,20 @@ struct RememberingTests {
         bench.step(.peerLog(NodeID(77), last: LogIndex(8), commit: LogIndex(8)))
         bench.step(.peerLog(NodeID(77), last: .zero, commit: .zero))
         #expect(reminders(bench) == [], "a stranger")
+    }
+
+    @Test("Only a report that was made after the longer log was known proves a loss")
+    func certainty() {
+        var bench = Bench(term: 1, log: [1])
+        let learnedAt = bench.node.now
+        bench.step(.peerLog(NodeID(3), last: LogIndex(8), commit: LogIndex(8)))
+        bench.step(.tick(learnedAt.advanced(byMilliseconds: 10)))
+        bench.step(.peerLog(NodeID(3), last: LogIndex(4), commit: .zero, madeAfter: learnedAt))
+        #expect(bench.last.reminders.map(\.isCertain) == [false])
+        bench.step(.peerLog(NodeID(3), last: LogIndex(4), commit: .zero, madeAfter: bench.node.now))
+        #expect(bench.last.reminders.map(\.isCertain) == [true])
+        bench.step(.peerLog(NodeID(3), last: .zero, commit: LogIndex(21), madeAfter: bench.node.now))
+        #expect(bench.last.reminders.isEmpty, "it is installing a snapshot")
     }
 
     @Test("A server whose committed entries make way for others says so, once")

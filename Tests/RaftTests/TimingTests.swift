@@ -23,6 +23,20 @@ struct TimingTests {
         return bench
     }
 
+    @Test("A follower does not go back to the timeout of a request that was overtaken")
+    func overtakenTimeout() {
+        var bench = Bench(
+            recovered: RecoveredLog(hardState: HardState(term: Term(1)), snapshot: Bench.origin(3), entries: []),
+            settings: Settings())
+        for (sentAt, timeout) in [(2_000, 3_000), (1_000, 150)] as [(UInt64, UInt32)] {
+            let request = AppendRequest(
+                previousIndex: .zero, previousTerm: .zero, commit: .zero, entries: [], readRound: 0, sentAt: sentAt,
+                electionTimeoutMilliseconds: timeout)
+            bench.hear(.appendRequest(request), from: 2, term: 1)
+        }
+        #expect(bench.node.leastElectionTimeout == 3_000)
+    }
+
     @Test("The leader tells a longer timeout at once, and slows its heartbeats when all have been told")
     func heartbeatsSlowLater() {
         func heartbeats(_ mutations: Mutations) -> (told: UInt32, first: Int, second: Int) {
@@ -32,7 +46,8 @@ struct TimingTests {
             for i in 0..<400 as Range<UInt64> {
                 bench.step(.tick(MonotonicTime(nanoseconds: 3_141_000_000 + i * 5_000_000)))
                 for message in bench.last.messages where message.to == NodeID(2) {
-                    guard case .appendRequest(let request) = message.body else { continue }
+                    // The follower is silent, so it also gets urgent copies of the heartbeats.
+                    guard case .appendRequest(let request) = message.body, !message.isUrgent else { continue }
                     told = max(told, request.electionTimeoutMilliseconds)
                     if i < 60 { counts[0] += 1 } else if i >= 200 { counts[1] += 1 }
                 }

@@ -56,8 +56,7 @@ struct CutOffTests {
         #expect(world.servers[follower].replica.leader == leader && leader != nil)
         #expect(world.failure(follower, sent) == .outcomeUnknown)
         let late = world.command(follower, write(2), 2)
-        world.run(milliseconds: 1_100)
-        #expect(world.failure(follower, late) == .outcomeUnknown)
+        #expect(world.failure(follower, late) == .noLeader, "it is refused at once, and certainly not done")
         #expect(!world.servers[other].replica.isCutOff)
         world.heal()
         // A status there, and one back.

@@ -13,17 +13,6 @@ struct LongCommandTests {
         if case .written(_, let position)? = reply { position.index } else { nil }
     }
 
-    @Test("So much of them may be uncommitted as is committed in half a second, or one request carries")
-    func room() {
-        var commands = LongCommands(leastRoom: 1 << 20)
-        commands.committed(1_000_000, after: 50_000_000)
-        #expect(commands.room == 10_000_000)
-        commands.committed(100, after: 900_000_000)
-        #expect(commands.room == 10_000_000, "what is short says nothing")
-        commands.committed(900_000, after: 900_000_000)
-        #expect(commands.room == 1 << 20)
-    }
-
     @Test("A short command goes into the log before long ones that came earlier and wait for their turn")
     func overtaking() throws {
         var world = World(3)
@@ -32,8 +21,8 @@ struct LongCommandTests {
         // Nothing arrives anywhere before the world settles.
         let tokens = (1...6).map { world.command(leader, long, $0) }
         let short = world.command(leader, write(1), 7)
-        #expect(world.servers[leader].replica.commands.long.byteCount > 3_000_000)
-        world.settle()
+        #expect(world.servers[leader].replica.commands.queuedBytes > 3_000_000)
+        world.run(milliseconds: 100)
         let indices = try tokens.map { try #require(index(world.reply(leader, $0))) }
         let own = try #require(index(world.reply(leader, short)))
         #expect(indices == indices.sorted() && own < indices[4], "\(own), \(indices)")
@@ -65,7 +54,7 @@ struct LongCommandTests {
         world.open(follower)
         world.loses = { letter in
             guard case .forward? = letter.message else { return false }
-            counter.forwards += 1
+            if letter.bytes.count > LongCommands.length { counter.forwards += 1 }
             return true
         }
         let token = world.command(follower, long, 1)

@@ -41,6 +41,28 @@ struct OlderCopyTests {
         #expect(world.servers.allSatisfy { $0.replica.mayVote && $0.replica.machine.tupleCount == 10 })
     }
 
+    @Test("A status that arrives after newer messages does not make a healthy member damaged")
+    func lateStatus() throws {
+        final class Box { var letter: World.Letter? }
+        var world = World(3)
+        let leader = world.elect()
+        world.open(leader)
+        let (follower, box) = (world.servers[world.followers[0]].replica.id, Box())
+        let leaderID = world.servers[leader].replica.id
+        world.loses = { letter in
+            if case .status? = letter.message, letter.from == follower, letter.to == leaderID { box.letter = letter }
+            return false
+        }
+        world.run(milliseconds: 600)
+        let late = try #require(box.letter)
+        world.command(leader, write(1), 1)
+        world.run(milliseconds: 600)
+        world.deliver(late)
+        world.settle()
+        #expect(!world.servers[leader].notices.contains { if case .peerForgot = $0 { true } else { false } })
+        #expect(world.servers.allSatisfy { $0.replica.mayVote })
+    }
+
     @Test("If those who know come too late they say what was lost, and follow the others")
     func tooLate() {
         var (world, leader, forgetful, away) = begin()

@@ -183,3 +183,23 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: starling}
             exp_annotations: {summary: "Another cluster uses the same bucket or folder for pictures", description: "Unused pictures stay there meanwhile. docs/administration/backup.md"}
+  - interval: 15s
+    input_series:
+      - {series: 'starling_server_overloaded{job="starling", instance="a", cause="followers"}', values: '0x4 1x60'}
+      - {series: 'starling_server_overloaded{job="starling", instance="a", cause="disk"}', values: '0x4 1 0x60'}
+      - {series: 'starling_proposals_failed_total{job="starling", instance="a"}', values: '0+10x64'}
+      - {series: 'starling_proposals_failed_total{job="starling", instance="b"}', values: '0x4 500x60'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: StarlingCannotCommit
+        exp_alerts: []
+      - eval_time: 2m30s
+        alertname: StarlingCannotCommit
+        exp_alerts:
+          - exp_labels: {severity: critical, job: starling, instance: a, cause: followers}
+            exp_annotations: {summary: "a cannot commit in time and refuses writes; cause: followers", description: "Its log and /readyz explain the cause. docs/administration/troubleshooting.md"}
+      - eval_time: 14m
+        alertname: StarlingWritesFail
+        exp_alerts:
+          - exp_labels: {severity: warning, job: starling, instance: a}
+            exp_annotations: {summary: "a keeps refusing writes or leaving them unconfirmed", description: "Links or disks may be too slow for bursts of writes. docs/administration/troubleshooting.md"}

@@ -24,6 +24,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} knows of no leader"
           description: "It may be cut off from the others."
+      - alert: StarlingCannotCommit
+        expr: max_over_time(starling_server_overloaded{job=~"starling.*"}[30s]) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot commit in time and refuses writes; cause: {{ $labels.cause }}"
+          description: "Its log and /readyz explain the cause. docs/administration/troubleshooting.md"
+      - alert: StarlingWritesFail
+        expr: rate(starling_proposals_failed_total{job=~"starling.*"}[5m]) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps refusing writes or leaving them unconfirmed"
+          description: "Links or disks may be too slow for bursts of writes. docs/administration/troubleshooting.md"
       - alert: StarlingManyLeaderChanges
         expr: increase(starling_server_leader_changes_seen_total{job=~"starling.*"}[15m]) > 4
         labels: {severity: warning}

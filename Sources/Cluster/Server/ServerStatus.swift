@@ -29,6 +29,11 @@ package struct ServerStatus: Sendable {
     package var droppedReplies: UInt64 = 0
     package var leaderChanges: UInt64 = 0
     package var proposalsFailed: UInt64 = 0
+    /// The failed commands that were refused because the cluster could not commit them in time.
+    package var proposalsRefused: UInt64 = 0
+    package var commitDelayNanoseconds: UInt64 = 0
+    /// Nil if this server commits in time.
+    package var overload: OverloadCause?
     package var sync = Histogram()
     package var commitLatency = Histogram()
     /// The durations of the replica thread's passes that applied entries.

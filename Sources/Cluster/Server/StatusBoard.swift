@@ -83,6 +83,9 @@ final class StatusBoard: Sendable {
             status.malformedFrames = clients.malformed + malformedMessages
             status.droppedReplies = clients.droppedReplies
             status.proposalsFailed = replica.counters.failedCommands
+            status.proposalsRefused = replica.counters.refusedCommands
+            status.commitDelayNanoseconds = replica.commitDelay
+            status.overload = replica.overloadCause
             status.commitLatency = replica.counters.commitLatency
             status.applyLatency = applyLatency
             status.mayVote = replica.mayVote
@@ -181,7 +184,7 @@ extension Notice {
     var level: LogLevel {
         switch self {
         case .snapshotDamaged, .snapshotRefused, .diverged, .transferFailed, .refused, .removed, .forgot, .peerForgot,
-            .lost, .clockIsWrong:
+            .lost, .clockIsWrong, .overloaded:
             .warning
         default: .info
         }
@@ -249,6 +252,10 @@ extension Notice {
         case .clockIsRight(let id): "the clock of \(name(id)) is right again"
         case .removed(let index?): "this server was removed from the cluster at log index \(index)"
         case .removed(nil): "this server was removed from the cluster"
+        case .overloaded(let cause):
+            "this server cannot commit in time, and refuses writes with busy: \(cause.text(name))."
+                + " See docs/administration/troubleshooting.md"
+        case .overloadEnded: "this server commits in time again"
         case .refused(let from, let reason): "a message from \(name(from)) was refused: \(reason)"
         }
     }

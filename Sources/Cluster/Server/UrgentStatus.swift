@@ -6,6 +6,7 @@ struct UrgentStatus: Equatable {
     private var leader: NodeID?
     private var isLeader = false
     private var isCutOff = false
+    private var isOverloaded = false
     private var isTimeCertain = false
     private var applied = LogIndex.zero
     private var clients = 0
@@ -17,7 +18,7 @@ struct UrgentStatus: Equatable {
     /// Every pass compares this, so it reads only what is at hand.
     init(_ replica: borrowing Replica, _ counters: ClientListener.Counters) {
         (leader, isLeader, isCutOff) = (replica.leader, replica.isLeader, replica.isCutOff)
-        isTimeCertain = replica.isTimeCertain
+        (isOverloaded, isTimeCertain) = (replica.overloadCause != nil, replica.isTimeCertain)
         (applied, clients, requests) = (replica.appliedIndex, counters.connections, counters.requests)
         waiting = replica.watchCount + replica.subscriptionCount + replica.pendingCommandCount
     }

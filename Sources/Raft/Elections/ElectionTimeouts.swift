@@ -60,6 +60,8 @@ struct KnownPeers: Sendable {
 struct Timing: Sendable {
     /// The least election timeout from the present or the last leader; nil for the one in the settings.
     var told: UInt64?
+    /// When the present leader sent `told`, by its own clock.
+    var toldAt: UInt64 = 0
     /// The least election timeout that the followers know for certain: heartbeats keep pace with it. At most `told`.
     var pace: UInt64 = 0
     /// A longer timeout that the followers are being told, and the time from which on they all know it.
@@ -195,6 +197,13 @@ extension Node {
         if isAtRest { timing.restsUntil = now.advanced(byMilliseconds: Timing.restMilliseconds) }
         if now < timing.restsUntil, let told = timing.told {
             timing.told = max(told, min(Timing.restingTimeout, limits.upperBound))
+        }
+        if leastElectionTimeout < present {
+            // Silence that was harmless under the longer timeout must not depose this leader at once.
+            for i in progress.indices where progress[i].wasHeard && now.since(progress[i].contact) < present * 1_000_000
+            {
+                progress[i].contact = max(progress[i].contact, now)
+            }
         }
         keepPace()
     }

@@ -5,6 +5,7 @@ extension Node {
         if newTerm > term {
             durability.dropDelayed()  // promises of the old term are void
             hardState = HardState(term: newTerm, vote: nil)
+            timing.toldAt = 0
             effects.roleChanged = true
             writeHardState(into: &effects)  // first: later messages have the new term
             become(.follower, leader: newLeader, into: &effects)
@@ -23,12 +24,13 @@ extension Node {
             leader = newLeader
             leaderIsUnreachable = false
             answeredRound = 0
+            timing.toldAt = 0
             announced = .zero
             failForwardedReads(into: &effects)
         }
         if wasLeader {
             failLeaderReads(into: &effects)
-            for peer in progress { remember(peer.id, has: min(peer.match, commit)) }
+            for peer in progress { remember(peer.id, has: min(peer.match, commit), since: peer.matchedAt) }
             progress.removeAll()
             uncommittedBytes = 0
             transfer = nil

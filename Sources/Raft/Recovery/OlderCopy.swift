@@ -6,23 +6,32 @@
 extension Node {
     // MARK: Servers that remember
 
-    mutating func heedLog(of peer: NodeID, last: LogIndex, commit: LogIndex, into effects: inout Effects) {
-        remind(peer, ofMoreThan: last, into: &effects)
-        remember(peer, has: min(last, commit))
+    mutating func heedLog(
+        of peer: NodeID, last: LogIndex, commit: LogIndex, madeAfter: MonotonicTime, into effects: inout Effects
+    ) {
+        // While a peer installs a snapshot, it counts only a part of its log as durable, but its commit index includes the snapshot.
+        remind(peer, ofMoreThan: max(last, commit), madeAfter: madeAfter, into: &effects)
+        remember(peer, has: min(last, commit), since: now)
     }
 
-    mutating func remember(_ peer: NodeID, has index: LogIndex) {
-        guard index > remembered[peer] ?? .zero, configuration[peer] != nil else { return }
-        remembered[peer] = index
+    mutating func remember(_ peer: NodeID, has index: LogIndex, since time: MonotonicTime) {
+        guard index > remembered[peer]?.index ?? .zero, configuration[peer] != nil else { return }
+        remembered[peer] = (index, time)
     }
 
-    /// Creates a reminder if a peer's log ends at `last`, but once had more.
-    mutating func remind(_ peer: NodeID, ofMoreThan last: LogIndex, into effects: inout Effects) {
-        if let acknowledged = progress.first(where: { $0.id == peer })?.match {
-            remember(peer, has: min(acknowledged, commit))
+    /// Creates a reminder if a peer reports that its log ends at `last`, but it once had more.
+    ///
+    /// A report can arrive after newer ones, for example over a connection that was replaced. So it proves a loss only if the peer made it after this
+    /// server had learned of the longer log. Other reports get a reminder too, because a peer that still has the entries ignores it.
+    mutating func remind(
+        _ peer: NodeID, ofMoreThan last: LogIndex, madeAfter: MonotonicTime, into effects: inout Effects
+    ) {
+        if let known = progress.first(where: { $0.id == peer }) {
+            remember(peer, has: min(known.match, commit), since: known.matchedAt)
         }
-        guard let had = remembered[peer], last < had, configuration[peer] != nil else { return }
-        effects.reminders.append((peer, had))
+        guard let had = remembered[peer], last < had.index, configuration[peer] != nil else { return }
+        let isCertain = had.at < madeAfter && madeAfter <= now || settings.mutations.contains(.lateReportsBelieved)
+        effects.reminders.append((peer, had.index, isCertain))
     }
 
     // MARK: The server that has forgotten

@@ -6,7 +6,11 @@ extension Node {
         if leader != sender || role != .follower { becomeFollower(of: term, leader: sender, into: &effects) }
         leaderContact = now
         stickToLeader()
-        learnTimeout(request.electionTimeoutMilliseconds)
+        // A request that waited behind entries has an outdated timeout, which may be too short for the leader's present heartbeats.
+        if request.sentAt == 0 || request.sentAt >= timing.toldAt {
+            timing.toldAt = max(timing.toldAt, request.sentAt)
+            learnTimeout(request.electionTimeoutMilliseconds)
+        }
         resetElectionDeadline()
         announced = max(announced, request.previousIndex + request.entries.count)
         if let lost = lostEntries(by: request) { return effects.lostEntries = lost }

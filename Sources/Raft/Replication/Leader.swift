@@ -48,6 +48,7 @@ extension Node {
         for i in progress.indices {
             progress[i].pushIsDue = true
             if let end = progress[i].snapshotAwaitedUntil, now >= end { progress[i].loseTrack() }
+            if mayBeHeldUp(progress[i]) { sendAheadOfEntries(to: i, into: &effects) }
         }
         lead(into: &effects)
     }
@@ -111,6 +112,13 @@ extension Node {
 
     private func isBackedUp(_ peer: Progress) -> Bool {
         peer.isBackedUp(at: now, roundTrip: known[peer.id]?.roundTrip ?? 0)
+    }
+
+    /// Whether a silent peer needs an urgent heartbeat besides the ordered one. On a slow link, ordered messages can wait behind data that this leader
+    /// does not count: blobs, forwarded commands, or entries of an earlier term. An election would only add more.
+    private func mayBeHeldUp(_ peer: Progress) -> Bool {
+        now.since(peer.contact) >= 2 * heartbeatInterval * 1_000_000 && peer.state != .snapshot && !isBackedUp(peer)
+            && !settings.mutations.contains(.heartbeatsWaitBehindData)
     }
 
     /// Whether the peer has not been told yet of a commit index that it could use.
@@ -216,10 +224,10 @@ extension Node {
             }
             // The answer to a heartbeat that overtook the entries does not show that they arrived.
             let saysNothing = isBackedUp(progress[i]) && match <= progress[i].match
-            progress[i].accept(match, sentAt: saysNothing ? 0 : response.sentAt, base: log.base)
+            progress[i].accept(match, sentAt: saysNothing ? 0 : response.sentAt, base: log.base, now: now)
         case .rejected(let previous, let hintIndex, let hintTerm):
             guard progress[i].believesRejection(of: previous, sentAt: response.sentAt) else { break }
-            remind(peer, ofMoreThan: hintIndex, into: &effects)
+            remind(peer, ofMoreThan: hintIndex, madeAfter: MonotonicTime(nanoseconds: response.sentAt), into: &effects)
             // The logs cannot agree after the hint, nor before it where this log's term is later than the follower's. So the leader skips a whole
             // term in one round trip (dissertation 3.5, end).
             let agree = log.lastIndex(notAfter: hintIndex, termAtMost: hintTerm)

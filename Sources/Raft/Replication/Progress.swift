@@ -26,6 +26,8 @@ struct Progress: Sendable {
     private(set) var state = State.probe
     /// The index up to which the member's log is durable and agrees with the leader's.
     private(set) var match = LogIndex.zero
+    /// When `match` last rose.
+    private(set) var matchedAt = MonotonicTime.zero
     /// The next index to send. In `replicate` it runs ahead of the answers.
     private(set) var next: LogIndex
     private var inflight: Deque<Inflight> = []
@@ -100,9 +102,9 @@ struct Progress: Sendable {
 
     /// Notes that the member has everything up to `index`, durably.
     /// - Parameter base: the index after which the leader's log begins.
-    mutating func accept(_ index: LogIndex, sentAt: UInt64, base: LogIndex) {
+    mutating func accept(_ index: LogIndex, sentAt: UInt64, base: LogIndex, now: MonotonicTime = .zero) {
         acceptedSentAt = max(acceptedSentAt, sentAt)
-        if index > match { match = index }
+        if index > match { (match, matchedAt) = (index, now) }
         while let request = inflight.first, request.last <= match {
             inflightBytes -= request.bytes
             inflight.removeFirst()
@@ -111,6 +113,8 @@ struct Progress: Sendable {
         case .replicate:
             next = max(next, match.next)
         case .probe, .snapshot:
+            // This answers a heartbeat that overtook the probe. Entries of an earlier term may still be on their way, so do not send them again yet.
+            if state == .probe, next.previous >= base, match < next.previous { return }
             guard match < base else { return enter(.replicate, next: match.next) }
             next = max(next, match.next)
             probeIsOut = false

@@ -1,3 +1,4 @@
+import ByteCoding
 import DequeModule
 import Raft
 import TupleSpace
@@ -8,12 +9,23 @@ struct CommandQueue: Sendable {
     /// Failures for commands that only deliver the acknowledgements of a refused command. The client gets the failure as the answer.
     var refusals: [CommandKey: Failure] = [:]
 
+    /// The lanes for short and for long commands.
+    private var lanes: [CommandLane]
+
     // MARK: Followers
 
     /// The commands to send to the leader at the end of this pass.
     var forwarding: [[UInt8]] = []
     /// When the connection to the leader last broke. Commands that were on their way then are lost.
     var forwardingLostAt = MonotonicTime.zero
+    /// When the latest short command or probe was sent that has been applied here. Short commands from before that have no answer are lost.
+    var appliedForwardAt = MonotonicTime.zero
+    /// The leader to which the windows belong; nil unless this server is a follower.
+    var forwardsTo: NodeID?
+    /// The bytes in each lane that former leaders have not confirmed. They may still occupy the link when that server leads again.
+    var unconfirmed: [NodeID: [Int]] = [:]
+    /// The session that probes name. It is never opened.
+    let probeSession: SessionID
 
     // MARK: The leader
 
@@ -22,30 +34,50 @@ struct CommandQueue: Sendable {
     /// Whether the batch has commands from clients of other servers.
     var isAwaitedElsewhere = false
     var pace = BatchPace()
-    var long: LongCommands
+    var accepted = AcceptedCommands()
     /// A batch that consensus would not take yet because too much is uncommitted.
     var postponed: [UInt8]?
-    /// Entries that are not committed yet, with the time of each proposal and the uncommitted bytes at that time.
-    var proposed: Deque<(index: LogIndex, at: MonotonicTime, uncommittedBytes: Int)> = []
-    /// When an entry was last proposed only because a deadline had passed; nil once it is applied.
-    var expiryProposedAt: MonotonicTime?
+    /// Entries that are not applied yet, with the time of each proposal.
+    var proposed: Deque<(index: LogIndex, at: MonotonicTime)> = []
+    /// Whether an entry was proposed only because a deadline had passed, and none has been applied since.
+    var isExpiryProposed = false
 
-    init(_ settings: ReplicaSettings) { long = LongCommands(leastRoom: settings.raft.maximumRequestBytes) }
-
-    func isFull(_ settings: ReplicaSettings) -> Bool {
-        batch.byteCount > settings.maximumBatchBytes || long.byteCount > settings.raft.maximumUncommittedBytes
+    init(_ settings: ReplicaSettings, seed: UInt64) {
+        let patience = settings.patienceMilliseconds * 1_000_000
+        lanes = [
+            CommandLane(longestWait: patience / 8 * 3, maximumBytes: settings.maximumBatchBytes),
+            CommandLane(longestWait: patience / 2 * 5, maximumBytes: settings.maximumLongBytes),
+        ]
+        var random = SplitMix(seed: seed &+ 1)
+        probeSession = SessionID(random.next() | 1)
     }
 
-    mutating func gather(_ command: UnsafeRawBufferPointer) {
-        if command.count < LongCommands.length { batch.append(command: command) } else { long.append(command) }
+    subscript(kind: CommandLane.Kind) -> CommandLane {
+        _read { yield lanes[kind.rawValue] }
+        _modify { yield &lanes[kind.rawValue] }
     }
 
-    /// Drops everything that was collected. Every server sends its own unanswered commands to the next leader.
-    mutating func endLeadership() {
+    var queuedBytes: Int { self[.short].queuedBytes + self[.long].queuedBytes }
+
+    /// Makes flights of the commands that both windows have collected.
+    mutating func dispatch(as number: UInt64, at now: MonotonicTime) {
+        for i in lanes.indices { lanes[i].window.dispatch(as: number, at: now) }
+    }
+
+    /// Drops everything that was collected for the former leader. Every server sends its own unanswered commands to the next one.
+    mutating func changeLeader(at now: MonotonicTime) {
+        if let forwardsTo { unconfirmed[forwardsTo] = lanes.map(\.window.bytes) }
+        forwardsTo = nil
         batch = BatchWriter()
-        long.removeAll()
+        accepted = AcceptedCommands()
         postponed = nil
         proposed.removeAll()
+        isExpiryProposed = false
+        for kind in CommandLane.Kind.allCases {
+            while let queued = self[kind].popFirst() { pending.leaveQueue(queued.key) }
+            self[kind].window.abandon(at: now)
+        }
+        forwarding.removeAll()
     }
 }
 

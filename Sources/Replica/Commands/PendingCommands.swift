@@ -15,6 +15,8 @@ struct PendingCommands: Sendable {
         /// When the command was last sent; nil if it is not on its way.
         var sentAt: MonotonicTime?
         var timesSent = 0
+        /// Whether the command waits in the queue of a lane, which limits how long it waits.
+        var isQueued = false
         /// The size of all pending commands when this one was sent.
         var bytesUnderWay: Int
         /// The time by which the state machine must know the command, or must have answered it if it waits there.
@@ -56,6 +58,19 @@ struct PendingCommands: Sendable {
 
     mutating func sent(_ key: CommandKey, at now: MonotonicTime) {
         underWay[key]?.sent(at: now, bytesUnderWay: byteCount)
+    }
+
+    /// Takes back `sent`, because the command was queued or refused instead.
+    mutating func notSent(_ key: CommandKey, isQueued: Bool) {
+        underWay[key]?.notSent(isQueued: isQueued)
+    }
+
+    /// - Returns: false if the command is no longer queued, because it has been answered.
+    @discardableResult
+    mutating func leaveQueue(_ key: CommandKey) -> Bool {
+        guard let index = underWay.index(forKey: key), underWay.values[index].isQueued else { return false }
+        underWay.values[index].isQueued = false
+        return true
     }
 
     /// Notes that the command waits in the state machine, so that it is not sent again.
@@ -102,6 +117,12 @@ extension PendingCommands.Pending {
         sentAt = now
         timesSent += 1
         self.bytesUnderWay = bytesUnderWay
+    }
+
+    mutating func notSent(isQueued: Bool) {
+        sentAt = nil
+        timesSent -= 1
+        self.isQueued = isQueued
     }
 
     func isLate(_ lateness: Lateness) -> Bool { lateness.isLate(answerBy, token) }

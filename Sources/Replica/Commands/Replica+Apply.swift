@@ -27,16 +27,12 @@ extension Replica {
 
     private mutating func apply(_ entry: Entry, atMost limit: Int) {
         let index = entry.index.rawValue
+        if applying.placeInEntry == 0, raft.role == .leader { confirmProposed(through: entry.index) }
         guard entry.kind == .command else {
             machine.skip(to: index)
             if entry.kind == .configuration { noteConfiguration(at: entry.index) }
             digests.applied(entry.index, digest: machine.digest)
             return
-        }
-        while applying.placeInEntry == 0, let first = commands.proposed.first, first.index <= entry.index {
-            counters.commitLatency.record(nanoseconds: now.since(first.at))
-            commands.long.committed(first.uncommittedBytes, after: now.since(first.at))
-            commands.proposed.removeFirst()
         }
         applied.reset()
         entry.payload.withUnsafeBytes {
@@ -55,8 +51,22 @@ extension Replica {
         leaseClock.raise(to: machine.leaseTime, at: now)
         digests.applied(entry.index, digest: machine.digest)
         snapshots.appliedBytes += entry.payload.count
-        commands.expiryProposedAt = nil
+        commands.isExpiryProposed = false
+        if raft.role != .leader {
+            confirmWaiting(.short)
+            confirmWaiting(.long)
+        }
         notify()
+    }
+
+    private mutating func confirmProposed(through index: LogIndex) {
+        while let first = commands.proposed.first, first.index <= index {
+            counters.commitLatency.record(nanoseconds: now.since(first.at))
+            commands.proposed.removeFirst()
+        }
+        commands.accepted.applied(through: index)
+        commands[.short].window.confirm(through: index.rawValue, at: now)
+        commands[.long].window.confirm(through: index.rawValue, at: now)
     }
 
     private mutating func noteConfiguration(at index: LogIndex) {
@@ -78,18 +88,29 @@ extension Replica {
     /// Answers the clients of this server whose commands were just applied.
     private mutating func answer(_ index: LogIndex) {
         let outcomes = applied.outcomes
+        if raft.role != .leader {
+            for outcome in outcomes where outcome.session == commands.probeSession {
+                confirmProbe(CommandKey(session: outcome.session, sequence: outcome.sequence), isApplied: true)
+            }
+        }
         guard commands.pending.count > 0 else {
             if isLeader, !outcomes.isEmpty { applying.awaitedElsewhere = index }
             return
         }
         // Reading `isLeader` within the closure would copy the replica.
         let (replies, leads) = (applied.bytes.bytes, isLeader)
+        var latest = (short: MonotonicTime.zero, long: MonotonicTime.zero)
         replies.withUnsafeBytes { bytes in
             for outcome in outcomes {
                 let key = CommandKey(session: outcome.session, sequence: outcome.sequence)
                 guard let pending = commands.pending.remove(key) else {
                     if leads { applying.awaitedElsewhere = index }
                     continue
+                }
+                if pending.command.count < LongCommands.length {
+                    latest.short = max(latest.short, pending.sentAt ?? .zero)
+                } else {
+                    latest.long = max(latest.long, pending.sentAt ?? .zero)
                 }
                 if !commands.refusals.isEmpty, let refusal = commands.refusals.removeValue(forKey: key) {
                     effects.reply(.failed(refusal), to: pending.token)
@@ -100,14 +121,21 @@ extension Replica {
                 for token in pending.laterTokens { effects.reply(encoded: reply, to: token) }
             }
         }
+        guard !leads else { return }
+        confirmForwarded(.short, through: latest.short, isApplied: true)
+        confirmForwarded(.long, through: latest.long, isApplied: true)
     }
 
     // MARK: - Periodic tasks
 
     mutating func runTimers() {
+        detectStall()
         if now.since(timers.pending) >= Self.reviewMilliseconds * 1_000_000 {
             timers.pending = now
+            tuneWindows()
+            refuseOverdue()
             reviewPending()
+            reviewOverload()
             reviewReads()
             askForVoteRepair()
         }
@@ -135,8 +163,11 @@ extension Replica {
 
     mutating func receive(_ status: PeerStatus, from sender: NodeID) {
         peers.received(status, from: sender, at: now)
+        if sender == raft.leader, status.role == .leader { overload.lag.leaderHas(status.last, at: now) }
         step(
-            .peerLog(sender, last: status.last, commit: understandsReminders(sender) ? status.commit : .zero))
+            .peerLog(
+                sender, last: status.last, commit: understandsReminders(sender) ? status.commit : .zero,
+                madeAfter: MonotonicTime(nanoseconds: status.echo)))
         guard status.checkpoint > .zero, raft.configuration[sender] != nil else { return }
         let verdict = digests.compare(
             sender, at: status.checkpoint, digest: status.digest, leads: isLeader)

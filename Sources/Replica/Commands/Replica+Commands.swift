@@ -75,13 +75,13 @@ extension Replica {
         header.encode(into: &writer)
         writer.write(raw: operation)
         let command = writer.take()
-        let hasWay = hasWay
+        let hasLeader = raft.leader != nil
         guard
             commands.pending.insert(
                 key, command: command, token: token, at: now,
-                answerBy: now.advanced(byMilliseconds: settings.patienceMilliseconds), isSent: hasWay)
+                answerBy: now.advanced(byMilliseconds: settings.patienceMilliseconds), isSent: hasLeader)
         else { return }
-        if hasWay { send(key, command) } else if raft.role == .leader { refuse([key]) }
+        if hasLeader { send(key, command) }
     }
 
     /// Notes that the disk has no room for the log, or has room again (nil). Without room, this server refuses new commands, and hands over
@@ -126,11 +126,6 @@ extension Replica {
         } else if keepAlives.count < Limits.sessions {
             keepAlives.insert(session)
         }
-    }
-
-    /// Whether there is a leader that can take commands, as far as this server knows.
-    var hasWay: Bool {
-        raft.role == .leader ? !commands.isFull(settings) : raft.leader != nil
     }
 
     mutating func fail(_ key: CommandKey, _ failure: Failure) {

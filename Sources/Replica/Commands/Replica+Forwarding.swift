@@ -4,9 +4,9 @@ import TupleSpace
 
 /// Sends commands to the leader, and handles its refusals.
 extension Replica {
-    /// Sends a command again. Without a leader it keeps waiting. It cannot fail, because it may have been sent and done before.
+    /// Sends a command again. Without a leader it keeps waiting.
     mutating func sendAgain(_ key: CommandKey, _ pending: PendingCommands.Pending) {
-        guard hasWay else { return }
+        guard raft.leader != nil else { return }
         commands.pending.sent(key, at: now)
         var command = pending.command
         // Bytes 8 to 15 are the sequence number: see `CommandKey.init(ofCommand:)`.
@@ -14,20 +14,36 @@ extension Replica {
         send(key, command)
     }
 
-    /// Adds a command to the next log entry, or sends it to the leader.
+    /// Starts a pending command on its way to the log. It must be marked as sent; the mark is taken back if the command cannot go on at once.
     mutating func send(_ key: CommandKey, _ command: [UInt8]) {
-        if raft.role == .leader {
-            if let failure = command.withUnsafeBytes({ [level = levelAwaited] in Self.notYet($0, at: level) }) {
-                return fail(key, failure)
-            }
-            command.withUnsafeBytes { gather($0, of: key.session) }
-            if settings.mutations.contains(.answersBeforeCommit) {
-                for token in commands.pending.remove(key)?.tokens ?? [] { effects.reply(.done, to: token) }
-            }
-        } else if let failure = refusalForOlderLeader(command) {
-            fail(key, failure)
-        } else {
-            commands.forwarding.append(command)
+        let leads = raft.role == .leader
+        let refusal =
+            leads
+            ? command.withUnsafeBytes({ [level = levelAwaited] in Self.notYet($0, at: level) })
+            : refusalForOlderLeader(command)
+        if let refusal { return fail(key, refusal) }
+        if leads { sessions.hear(key.session, at: now) }
+        switch admit(key, bytes: command.count, asLeader: leads) {
+        case .passes: passOn(command, key)
+        case .isRepetition: break
+        case .waits:
+            commands.pending.notSent(key, isQueued: true)
+            enqueue(command, key, from: id)
+        case .isRefused:
+            commands.pending.notSent(key, isQueued: false)
+            refuseIfNeverSent(key)
+        }
+    }
+
+    /// Adds one of this server's commands to the next log entry, or to the next message for the leader.
+    mutating func passOn(_ command: [UInt8], _ key: CommandKey) {
+        guard raft.role == .leader else {
+            commands[.init(ofBytes: command.count)].window.collect(command.count, key)
+            return commands.forwarding.append(command)
+        }
+        command.withUnsafeBytes { gather($0, key) }
+        if settings.mutations.contains(.answersBeforeCommit) {
+            for token in commands.pending.remove(key)?.tokens ?? [] { effects.reply(.done, to: token) }
         }
     }
 
@@ -39,28 +55,32 @@ extension Replica {
     }
 
     mutating func sendForwarded() {
-        guard !commands.forwarding.isEmpty else { return }
-        if let leader = raft.leader, leader != id {
-            // Send several messages, because the transport limits their size, and so that the loss of one does not affect all commands.
-            var piece: [[UInt8]] = []
-            var bytes = 0
-            for command in commands.forwarding {
-                // A long command goes alone, so that the others need not wait for it.
-                if command.count >= LongCommands.length {
-                    effects.send(.forward([command]), to: leader)
-                    continue
-                }
-                if bytes + command.count > settings.forwardedBytes, !piece.isEmpty {
-                    effects.send(.forward(piece), to: leader)
-                    piece.removeAll(keepingCapacity: true)
-                    bytes = 0
-                }
-                piece.append(command)
-                bytes += command.count
+        guard !commands.forwarding.isEmpty, let leader = raft.leader else { return }
+        // Send several messages, because the transport limits their size, and so that the loss of one does not affect all commands.
+        let haste = haste(of: .short)
+        var piece: [[UInt8]] = []
+        var bytes = 0
+        for command in commands.forwarding where command.count < LongCommands.length {
+            if bytes + command.count > settings.forwardedBytes, !piece.isEmpty {
+                effects.send(.forward(piece), to: leader, haste: haste)
+                piece.removeAll(keepingCapacity: true)
+                bytes = 0
             }
-            if !piece.isEmpty { effects.send(.forward(piece), to: leader) }
+            piece.append(command)
+            bytes += command.count
+        }
+        if !piece.isEmpty { effects.send(.forward(piece), to: leader, haste: haste) }
+        for command in commands.forwarding where command.count >= LongCommands.length {
+            effects.send(.forward([command]), to: leader, haste: .ordered)
         }
         commands.forwarding.removeAll(keepingCapacity: true)
+        commands.dispatch(as: now.nanoseconds, at: now)
+    }
+
+    /// Commands do not share a connection with the answers to heartbeats, because they would delay them on a slow link. The exception is for short
+    /// commands that would wait behind long ones.
+    func haste(of kind: CommandLane.Kind) -> ReplicaEffects.Haste {
+        kind == .short && commands[.long].window.oldest != nil ? .urgent : .ordered
     }
 
     /// The interval at which a follower tells the leader of sessions that are alive.
@@ -89,18 +109,19 @@ extension Replica {
         try PeerMessage.commands(ofForward: bytes) { command in
             // A follower that takes this server for the leader will learn of the new one from consensus, and send its commands there.
             guard leads, let key = CommandKey(ofCommand: command), key.session.rawValue != 0 else { return }
-            if commands.isFull(settings) || Self.notYet(command, at: level) != nil {
-                return refused.append(key)
+            guard Self.notYet(command, at: level) == nil else { return refused.append(key) }
+            sessions.hear(key.session, at: now)
+            switch admit(key, bytes: command.count, asLeader: true) {
+            case .passes: gather(command, key)
+            case .waits: enqueue([UInt8](command), key, from: sender)
+            case .isRepetition: break
+            case .isRefused:
+                overload.noteFailure(at: now)
+                refused.append(key)
             }
-            gather(command, of: key.session)
         }
         commands.isAwaitedElsewhere = leads
         if !refused.isEmpty { effects.send(.refused(refused), to: sender) }
-    }
-
-    private mutating func gather(_ command: UnsafeRawBufferPointer, of session: SessionID) {
-        commands.gather(command)
-        sessions.hear(session, at: now)
     }
 
     /// Why a command must not enter the log yet: servers with an older version do not know it. Nil if all servers do.
@@ -120,23 +141,17 @@ extension Replica {
 
     // MARK: - Refused commands
 
-    /// Handles commands that the leader refused, because its queue is full, or because they need a higher feature level. Commands that were sent only
+    /// Handles commands that the leader refused, because it is overloaded, or because they need a higher feature level. Commands that were sent only
     /// once were certainly not done, and fail. The rest is sent again until its time is up.
     mutating func receiveRefused(_ keys: [CommandKey]) {
-        refuse(keys.filter { (commands.pending[$0]?.timesSent ?? 2) <= 1 })
-    }
-
-    mutating func refuse(_ keys: [CommandKey]) {
         let level = levelAwaited
         for key in keys {
-            let early = commands.pending[key].flatMap { pending in
-                pending.command.withUnsafeBytes { command in
-                    Self.notYet(command, at: level) ?? notYetOfOlderLeader(command)
-                }
-            }
-            fail(
-                key,
-                early ?? Failure(.busy, "the leader's queue of \(settings.maximumBatchBytes) bytes is full; try again"))
+            if key.session == commands.probeSession { confirmProbe(key, isApplied: false) }
+            guard let pending = commands.pending[key], let sentAt = pending.sentAt else { continue }
+            confirmForwarded(.init(ofBytes: pending.command.count), through: sentAt, isApplied: false)
+            guard pending.timesSent <= 1 else { continue }
+            let early = pending.command.withUnsafeBytes { Self.notYet($0, at: level) ?? notYetOfOlderLeader($0) }
+            if let early { fail(key, early) } else { refuseAsBusy(key) }
         }
     }
 

@@ -8,11 +8,6 @@ extension Replica {
     mutating func proposeBatch() {
         guard raft.role == .leader else { return }
         proposeExpiries()
-        while commands.batch.byteCount < settings.batchBytes,
-            let command = commands.long.next(uncommitted: raft.uncommittedBytes + commands.batch.byteCount)
-        {
-            command.withUnsafeBytes { commands.batch.append(command: $0) }
-        }
         guard !commands.batch.isEmpty || commands.postponed != nil, !awaitsClocks else { return }
         guard
             commands.postponed != nil
@@ -44,6 +39,7 @@ extension Replica {
         let stamp = settings.mutations.contains(.leaseTimeFromWallClock) ? wallMilliseconds : lease
         let time = settings.mutations.contains(.leaderTrustsItsClock) ? wallMilliseconds : clusterTime
         let count = commands.postponed == nil ? commands.batch.commandCount : 0
+        if commands.postponed == nil { commands.accepted.finishedBatch() }
         let payload = commands.postponed ?? commands.batch.finish(leaseTime: stamp, wallStamp: time)
         commands.postponed = nil
         do {
@@ -51,7 +47,9 @@ extension Replica {
                 payload, isAwaitedElsewhere: commands.isAwaitedElsewhere, into: &raftEffects)
             // A postponed entry is older than the batch, which may still have commands of other servers.
             if commands.batch.isEmpty { commands.isAwaitedElsewhere = false }
-            commands.proposed.append((place.index, now, raft.uncommittedBytes))
+            commands.proposed.append((place.index, now))
+            commands.accepted.proposed(at: place.index)
+            commands.dispatch(as: place.index.rawValue, at: now)
             commands.pace.proposed(commands: count, underWay: raft.uncommittedBytes, at: now)
         } catch .busy, .transferring {
             // If the transfer succeeds, these commands go to the new leader once it is known: see `roleChanged`.
@@ -62,7 +60,7 @@ extension Replica {
         absorb()
     }
 
-    /// If a proposal to expire something was not applied after this time, it is repeated.
+    /// While a proposal to expire something is not applied, the leader looks for deadlines at this interval.
     static let expiryMilliseconds: UInt64 = 100
 
     /// Proposes what is needed for anything to expire, which happens only when an entry is applied. So the leader proposes the ends of sessions, and
@@ -82,10 +80,8 @@ extension Replica {
             }
         }
         guard let deadline = machine.nextDeadline, deadline <= lease, commands.batch.isEmpty else { return }
-        // Propose the next one only after this one is applied, or if it takes too long.
-        if let at = commands.expiryProposedAt, now.since(at) < Self.expiryMilliseconds * 1_000_000 { return }
-        guard lastStored == lastWrite else { return }
-        commands.expiryProposedAt = now
+        guard !commands.isExpiryProposed, lastStored == lastWrite else { return }
+        commands.isExpiryProposed = true
         proposeNow()
     }
 }

@@ -18,30 +18,49 @@ extension Replica {
         let now = self.now
         let lateness = self.lateness
         let due = commands.pending.keysUnderWay { pending in
-            pending.isLate(lateness) || (pending.sentAt.map { now.since($0) >= resend } ?? true)
+            !pending.isQueued && (pending.isLate(lateness) || (pending.sentAt.map { now.since($0) >= resend } ?? true))
         }
+        var hasUnanswered = false
         for key in due {
             guard let pending = commands.pending[key] else { continue }
             if machine.isWaiting(key.session, key.sequence) {
                 commands.pending.waits(key, until: deadline(ofWaiting: pending))
             } else if isLongUnderWay(pending) {
                 continue
-            } else if !pending.isLate(lateness) {
+            } else if pending.isLate(lateness) {
+                giveUp(key, pending)
+            } else if isLost(key, pending) {
                 sendAgain(key, pending)
-            } else if pending.timesSent == 0 {
-                fail(key, Failure(.noLeader, "no leader is known: a majority of servers is needed; nothing was done"))
             } else {
-                fail(key, .unconfirmed)
+                hasUnanswered = true
             }
         }
+        probeLeader(hasUnanswered: hasUnanswered)
         if now.since(timers.waiting) >= 250_000_000 {
             timers.waiting = now
             reviewWaiting()
         }
     }
 
-    /// Whether a long command needs more time. Sending it again would only delay it, and everything after it. So it gets enough time for all commands
-    /// that were under way with it, unless something indicates that it was lost.
+    /// Whether a command is certainly not on its way. Time alone never shows this: the slower the cluster is, the more a second copy harms it.
+    private func isLost(_ key: CommandKey, _ pending: PendingCommands.Pending) -> Bool {
+        guard let sentAt = pending.sentAt, !settings.mutations.contains(.appendsRepetitions) else { return true }
+        if raft.role == .leader { return !commands.accepted.contains(key) }
+        return sentAt <= commands.forwardingLostAt
+            || pending.command.count < LongCommands.length && sentAt < commands.appliedForwardAt
+    }
+
+    private mutating func giveUp(_ key: CommandKey, _ pending: PendingCommands.Pending) {
+        guard pending.timesSent > 0 else {
+            return fail(
+                key, Failure(.noLeader, "no leader is known: a majority of servers is needed; nothing was done"))
+        }
+        if raft.leader != nil { overload.noteFailure(at: now) }
+        fail(key, .unconfirmed)
+    }
+
+    /// Whether a long command needs more time. It gets enough time for all commands that were under way with it, unless something indicates that it
+    /// was lost.
     private func isLongUnderWay(_ pending: PendingCommands.Pending) -> Bool {
         guard pending.command.count >= LongCommands.length, let sentAt = pending.sentAt,
             sentAt > commands.forwardingLostAt,

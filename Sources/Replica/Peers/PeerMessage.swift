@@ -94,7 +94,7 @@ public enum PeerMessage: Sendable, Equatable {
         }
     }
 
-    static func isForward(_ bytes: UnsafeRawBufferPointer) -> Bool { bytes.first == Kind.forward.rawValue }
+    package static func isForward(_ bytes: some Collection<UInt8>) -> Bool { bytes.first == Kind.forward.rawValue }
 
     /// Calls `body` with each command of a `forward`, without copying them. Calls it for none if any command is malformed.
     static func commands(

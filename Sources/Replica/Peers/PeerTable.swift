@@ -7,6 +7,8 @@ struct PeerTable: Sendable {
         var statusAt = MonotonicTime.zero
         var heardAt = MonotonicTime.zero
         var roundTrip: UInt64 = 0
+        /// The round trip without the time that messages spend in queues; nil before the first measurement.
+        var leastRoundTrip: UInt64?
         /// The highest feature level that the peer supports; nil if it has not reported it yet.
         var featureLevel: UInt32?
         /// The bytes of memory that the peer has for the tuplespace; nil if it has not reported them yet.
@@ -28,6 +30,11 @@ struct PeerTable: Sendable {
         peers[id, default: Peer()].featureLevel = level
         return true
     }
+
+    /// The least round trip to the farthest peer, in nanoseconds.
+    var longestLeastRoundTrip: UInt64 { peers.values.reduce(0) { max($0, $1.leastRoundTrip ?? 0) } }
+
+    func commit(of id: NodeID) -> LogIndex? { peers[id]?.status?.commit }
 
     func featureLevel(of id: NodeID) -> UInt32? { peers[id]?.featureLevel }
 
@@ -56,6 +63,8 @@ struct PeerTable: Sendable {
             if elapsed < 60_000_000_000, elapsed >= status.echoHeld {
                 let sample = elapsed - status.echoHeld
                 peer.roundTrip = peer.roundTrip == 0 ? sample : (peer.roundTrip * 7 + sample) / 8
+                // The minimum rises slowly, in case the route has become longer.
+                peer.leastRoundTrip = min(sample, (peer.leastRoundTrip ?? sample) + 100_000)
             }
         }
         peers[id] = peer

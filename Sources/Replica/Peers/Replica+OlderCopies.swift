@@ -9,8 +9,8 @@ extension Replica {
 
     /// Handles that this server or another one has lost a part of its log, or that committed entries are lost.
     mutating func noteForgetting(_ raftEffects: Effects) {
-        for (peer, index) in raftEffects.reminders {
-            if peers.reminded(peer, of: index) { effects.notices.append(.peerForgot(peer, had: index)) }
+        for (peer, index, isCertain) in raftEffects.reminders {
+            if isCertain, peers.reminded(peer, of: index) { effects.notices.append(.peerForgot(peer, had: index)) }
             guard understandsReminders(peer) else { continue }
             // Send the reminder before the missing entries. Otherwise the peer could not know that it had lost them.
             effects.send(.reminder(index: index, term: raft.term), to: peer, haste: .ordered)

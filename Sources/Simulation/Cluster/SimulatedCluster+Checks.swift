@@ -12,6 +12,7 @@ extension SimulatedCluster {
         for write in process.replica.effects.writes {
             checker.wrote(write, by: server.id, leads: leads ? status.term : nil, log: &process.issued)
             if leads { checkTime(of: write, by: server, process) }
+            if leads { checkRepetitions(in: write, by: server, process) }
         }
         if status.role != process.seenRole || status.term != process.seenTerm {
             trace.mix(6, now, UInt64(server.number), status.term.rawValue)

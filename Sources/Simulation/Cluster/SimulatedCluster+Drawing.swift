@@ -5,7 +5,7 @@ import Replica
 extension SimulatedCluster {
     static func drawFaults(_ options: SimulationOptions, _ seed: UInt64, _ random: inout SeededRandom) -> Faults {
         var drawn: Faults = []
-        for (fault, _) in Faults.names where fault != .oldCopies {
+        for (fault, _) in Faults.names where fault != .oldCopies && fault != .overload {
             // Draw even if the fault is not allowed, so that this does not change the other draws.
             let isDrawn = random.chance(percent: 55)
             let isCertain = options.certainFaults.contains(fault)
@@ -24,6 +24,7 @@ extension SimulatedCluster {
         let isUniform = random.chance(percent: 60)
         if isUniform { drawn.remove(.upgrades) }
         drawn.formUnion(options.certainFaults.intersection(options.allowedFaults))
+        if drawsOverload(options, seed) { return drawn.union(.overload).subtracting(.notWithOverload) }
         return drawsOldCopies(options, seed) ? drawn.union(.oldCopies).subtracting(.notWithOldCopies) : drawn
     }
 
@@ -33,6 +34,14 @@ extension SimulatedCluster {
         if options.certainFaults.contains(.oldCopies) { return true }
         var random = SeededRandom(seed: seed ^ 0x0C0B1E5)
         return !options.usesPlainOperations && random.chance(percent: 8)
+    }
+
+    private static func drawsOverload(_ options: SimulationOptions, _ seed: UInt64) -> Bool {
+        guard options.allowedFaults.contains(.overload) else { return false }
+        if options.certainFaults.contains(.overload) { return true }
+        var random = SeededRandom(seed: seed ^ 0x0BE710AD)
+        return options.certainFaults.isEmpty && !options.usesPlainOperations && !options.isSmallHistory
+            && random.chance(percent: 15)
     }
 
     static func drawSettings(
@@ -79,7 +88,20 @@ extension SimulatedCluster {
         settings.clusterPatienceMilliseconds = random.pick([500, 2_000, 10_000]) ?? 2_000
         settings.voteRepairMilliseconds = 1_000
         settings.mutations = options.replicaMutations
+        if faults.contains(.overload) { widenForSteadyLoad(&settings) }
         return settings
+    }
+
+    /// Replaces the limits that are too small for the steady load even without a fault.
+    private static func widenForSteadyLoad(_ settings: inout ReplicaSettings) {
+        let usual = ReplicaSettings()
+        settings.raft.maximumInflightRequests = max(8, settings.raft.maximumInflightRequests)
+        settings.raft.catchUpBytesPerSecond = usual.raft.catchUpBytesPerSecond
+        settings.patienceMilliseconds = max(1_500, settings.patienceMilliseconds)
+        settings.maximumBatchBytes = usual.maximumBatchBytes
+        settings.snapshotChunkBytes = max(4 << 10, settings.snapshotChunkBytes)
+        settings.snapshotEntries = max(40, settings.snapshotEntries)
+        settings.snapshotPatienceMilliseconds = usual.snapshotPatienceMilliseconds
     }
 
     private static func drawTimeouts(_ raft: inout Settings, _ faults: Faults, _ random: inout SeededRandom) {
@@ -113,6 +135,7 @@ extension SimulatedCluster {
             profile.latency = 50_000...slowest
         }
         calm = random.pick([150_000_000, 400_000_000, 800_000_000, 1_500_000_000]) ?? calm
+        if faults.contains(.overload) { calm *= 4 }
         if let fixed = options.calmMilliseconds { calm = fixed * 1_000_000 }
         if faults.contains(.clientLoss) { profile.clientLossPerMillion = loss }
         drawDistances(&random)

@@ -80,7 +80,7 @@ extension SimulatedCluster {
         let kinds: [Faults] = [
             .partitions, .partitions, .crashes, .powerLoss, .slowDisks, .failingSync, .fullDisks, .clockJumps, .pauses,
             .snapshots, .clientDeaths, .rot, .rot, .members, .members, .members, .transfers, .upgrades,
-            .oldCopies, .oldCopies,
+            .oldCopies, .oldCopies, .overload, .overload, .overload, .overload,
         ]
         guard let kind = faultRandom.pick(kinds.filter { faults.contains($0) }) else { return }
         let server = servers[victim()]
@@ -105,7 +105,7 @@ extension SimulatedCluster {
         case .snapshots:
             if server.process != nil { receive(server, .takeSnapshot) }
         case .clientDeaths:
-            guard let client = faultRandom.pick(clients) else { return }
+            guard let client = faultRandom.pick(clients), client !== load?.client else { return }
             trace.fault(now, "client \(client.number) dies")
             client.die(in: self)
         case .rot: rot(server)
@@ -118,6 +118,7 @@ extension SimulatedCluster {
             }
         case .upgrades: upgradeNext()
         case .oldCopies: strikeBack(server)
+        case .overload: overload(server)
         default: return
         }
     }

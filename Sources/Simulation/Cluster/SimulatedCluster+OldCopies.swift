@@ -18,6 +18,7 @@ extension SimulatedCluster {
         crash(server, .nothing)
         server.lost.append(server.durable)
         server.owed = max(server.owed, min(server.durable.last, commit))
+        server.hasEverLostData = true
         server.files.putBack(copy.disk)
         server.durable = copy.image
         server.perhapsDurable = nil

@@ -147,6 +147,9 @@ extension SimulatedCluster {
         for notice in performance.effects.notices {
             if trace.isReadable, let words = words(notice) { trace.note(now, "\(name(server)) \(words)") }
             if case .diverged = notice { checker.report("replicas agree", "\(name(server)) notes \(notice)") }
+            if case .peerForgot(let id, _) = notice, self.server(id)?.hasEverLostData == false {
+                checker.report("no healthy server is called damaged", "\(name(server)) notes \(notice)")
+            }
             if case .lost = notice { checker.report("committed entries stay", "\(name(server)) notes \(notice)") }
         }
     }
@@ -218,9 +221,11 @@ extension SimulatedCluster {
             return
         }
         if trace.isReadable { noteMessage(message, from: server) }
-        let delays = network.delays(
-            from: server.number, to: to, haste: message.haste, bytes: message.bytes.count, at: now)
-        if delays.isEmpty { statistics.messagesLost += 1 }
+        var delays = network.delays(from: server.number, to: to, haste: message.haste, bytes: message.bytes.count)
+        guard !delays.isEmpty else { return statistics.messagesLost += 1 }
+        guard connections.isEmpty else { return carry(message, from: server, to: to) }
+        // A refusal promises that a command was not done. That relies on the transports, which deliver each message at most once.
+        if PeerMessage.isForward(message.bytes) { delays.removeLast(delays.count - 1) }
         for delay in delays { plan(.deliver(to: message.to, from: server.id, bytes: message.bytes), after: delay) }
     }
 

@@ -137,9 +137,6 @@ extension SimulatedCluster {
         return member
     }
 
-    /// Limits the speed of each connection between servers.
-    package func slowLinks(bytesPerSecond: UInt64) { network.bytesPerSecond = bytesPerSecond }
-
     package func id(_ server: Int) -> NodeID { servers[server].id }
     /// The latest committed configuration.
     package var committedConfiguration: Configuration { checker.configuration }

@@ -126,6 +126,7 @@ extension SimulatedCluster {
         server.isPaused = false
         server.interruption = nil
         server.files.crash(loss)
+        breakConnections(of: server)
         noticeEnd(of: server)
     }
 

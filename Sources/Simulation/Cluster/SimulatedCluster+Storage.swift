@@ -21,11 +21,21 @@ extension SimulatedCluster {
         guard !process.isWriting, !process.queue.isEmpty else { return }
         process.isWriting = true
         swap(&process.writing, &process.queue)
+        if server.diskBytesPerSecond != nil {
+            process.unwrittenBytes = UInt64(
+                process.writing.flatMap(\.write.entries).reduce(0) { $0 + $1.payload.count })
+        }
         plan(.writeDone(server: server.number, life: server.life), after: diskDelay(server))
     }
 
     func finishWriting(_ server: SimulatedServer) {
         guard let process = server.process, let last = process.writing.last else { return }
+        if process.unwrittenBytes > 0, let speed = server.diskBytesPerSecond {
+            // Write in slices of a twentieth of a second, so that a change of the speed also affects a write that has begun.
+            let slice = min(process.unwrittenBytes, speed / 20)
+            process.unwrittenBytes -= slice
+            return plan(.writeDone(server: server.number, life: server.life), after: slice * 1_000_000_000 / speed)
+        }
         do throws(LogError) {
             try process.log.append(process.writing.map(\.write))
         } catch {

@@ -28,6 +28,9 @@ package final class SimulatedCluster {
     package internal(set) var step: UInt64 = 0
     var queue = EventQueue<SimulationEvent>()
     var network: SimulatedNetwork
+    /// Empty unless the bandwidth is limited.
+    var connections: [SimulatedConnection] = []
+    var load: SteadyLoad?
     var servers: [SimulatedServer]
     var clients: [SimulatedClient] = []
     var simulatedOperator: SimulatedOperator
@@ -178,6 +181,7 @@ package final class SimulatedCluster {
             guard let server = server(to) else { return }
             trace.mix(3, now, UInt64(server.number), UInt64(bytes.count))
             receive(server, .peer(from: from, bytes))
+        case .carried(let connection): finishCarrying(connection)
         case .connectionLost(let number, let peer): receive(servers[number], .connectionLost(peer))
         case .request(let number, let request): receive(servers[number], .request(request))
         case .keepAlive(let number, let session): receive(servers[number], .keepAlive(session))
@@ -195,6 +199,7 @@ package final class SimulatedCluster {
             if process(number, life) != nil { loadSnapshot(servers[number], metadata) }
         case .reply(let client, let operation, let attempt, let reply):
             clients[client].receive(reply, operation: operation, attempt: attempt, in: self)
+        case .loadWakes: load?.wake(in: self)
         case .clientWakes(let client): clients[client].wake(in: self)
         case .attemptOverdue(let client, let operation, let attempt):
             clients[client].overdue(operation, attempt, in: self)

@@ -29,7 +29,11 @@ final class SimulatedServer {
     var perhapsDurable: LogImage?
     var hasStarted = false
     /// Whether bits have rotted on the disk since the server's last start.
-    var isRotten = false
+    var isRotten = false {
+        didSet { if isRotten { hasEverLostData = true } }
+    }
+    /// Whether bits have ever rotted on the disk, or it was restored from an older copy.
+    var hasEverLostData = false
     /// Whether the server has found damage that its peers have not repaired yet.
     var isDamaged = false
     /// The highest term that the server ever began to write. A damaged log may contain it, even if the write was never finished.
@@ -51,6 +55,8 @@ final class SimulatedServer {
     private var clockRate: UInt64 = 1_024
     var wallOffset: Int64
     var writeDelay: ClosedRange<UInt64> = 100_000...800_000
+    /// The speed at which the disk writes the log; nil if it has no limit.
+    var diskBytesPerSecond: UInt64?
     /// The disk finishes no write before this time.
     var stalledUntil: UInt64 = 0
     /// An interruption between two effects of the next pass.
@@ -151,6 +157,8 @@ final class ServerProcess {
     var queue: [StampedWrite] = []
     var writing: [StampedWrite] = []
     var isWriting = false
+    /// The bytes of `writing` for which a disk with a limited speed still needs time.
+    var unwrittenBytes: UInt64 = 0
 
     var requests: [RequestToken: ClientRequest] = [:]
     var operatorRequests: [RequestToken: OperatorRequest] = [:]
@@ -174,6 +182,8 @@ final class ServerProcess {
     var seenApplied: LogIndex
     var seenConfiguration = LogIndex(.max)
     var passes = 0
+    /// The latest entry in which this process has appended each command as a leader.
+    var appended: [CommandKey: (index: LogIndex, term: Term)] = [:]
 
     struct StampedWrite {
         var write: StorageWrite

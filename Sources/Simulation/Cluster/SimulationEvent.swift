@@ -7,6 +7,8 @@ enum SimulationEvent {
     case tick(server: Int, life: Int)
     case pass(server: Int, life: Int)
     case deliver(to: NodeID, from: NodeID, bytes: [UInt8])
+    /// A connection with a limited bandwidth may have carried its first message.
+    case carried(connection: Int)
     /// The transport notices that the process of a peer is gone.
     case connectionLost(server: Int, NodeID)
     /// The current group of writes is finished.
@@ -21,6 +23,7 @@ enum SimulationEvent {
     case keepAlive(server: Int, SessionID)
     case reply(client: Int, operation: UInt64, attempt: UInt64, Reply)
     case clientWakes(Int)
+    case loadWakes
     case attemptOverdue(client: Int, operation: UInt64, attempt: UInt64)
     case sessionPulse(client: Int, SessionID)
     case decideHeld(client: Int, sequence: UInt64, SessionID)

@@ -59,6 +59,9 @@ extension KnownMutation {
         "SimulationTests/BusyMachineTests.swift": [
             "needlessElectionsForgotten"
         ],
+        "SimulationTests/OverloadTests.swift": [
+            "appendsRepetitions", "admitsEverything", "heartbeatsWaitBehindData",
+        ],
         "SimulationTests/ScenarioTests.swift": [
             "leaseTimeFromWallClock"
         ],

@@ -91,6 +91,8 @@ struct Hunt: Sendable {
     static let rotSnapshots = Hunt(
         certain: [.rot, .snapshots, .crashes, .powerLoss], allowed: [.partitions, .delay], milliseconds: 3_000)
     static let oldCopies = Hunt(certain: [.oldCopies, .crashes], allowed: [.partitions, .pauses], milliseconds: 3_000)
+    static let overload = Hunt(
+        certain: [.overload], allowed: [], servers: 3, clients: 1, milliseconds: 4_000, calm: nil)
     static let failingDisks = Hunt(
         certain: [.failingSync, .crashes, .powerLoss], allowed: [.partitions, .slowDisks])
     static let fullDisks = Hunt(certain: [.fullDisks], allowed: [.partitions, .crashes, .powerLoss, .snapshots])

@@ -188,6 +188,10 @@ package struct KnownMutation: Sendable {
             "needlessElectionsForgotten", 0, .needlessElectionsForgotten,
             .usual.noting("A needless election is no violation.")),
         .init("newsAskedAsCandidate", 0, .newsAskedAsCandidate, .rotFar.from(120)),
+        .init("lateReportsBelieved", 0, .lateReportsBelieved, .network),
+        .init(
+            "heartbeatsWaitBehindData", 0, .heartbeatsWaitBehindData,
+            .overload.noting("A needless election is no violation.")),
         .init("hangingDiskStands", 0, .hangingDiskStands, .slowDisks.scripted("a hanging disk")),
     ]
 
@@ -199,6 +203,8 @@ package struct KnownMutation: Sendable {
         .init("leaseTimeFromWallClock", 32, .leaseTimeFromWallClock, .clocks.from(10)),
         .init("repairedStaysMute", 0, .repairedStaysMute, .rot),
         .init("levelNotAwaited", 0, .levelNotAwaited, .upgrades.drawingAll()),
+        .init("appendsRepetitions", 0, .appendsRepetitions, .overload),
+        .init("admitsEverything", 0, .admitsEverything, .overload),
         .init("leaderTrustsItsClock", 32, .leaderTrustsItsClock, .clocks),
         .init(
             "deadlinesNotPlanned", 0, .deadlinesNotPlanned,

@@ -23,10 +23,6 @@ struct SimulatedNetwork {
     private var unreachable: [Bool]
     /// The minimum delay of each link in nanoseconds. It depends on the distance, and is no fault.
     var distances: [UInt64]
-    /// The speed of a connection, if links are slow. Each link has two connections: one for urgent messages, and one for all others.
-    var bytesPerSecond: UInt64?
-    /// The time at which connection `2 * link` or `2 * link + 1` will have transferred all its messages.
-    private var carriedAt: [UInt64]
     private(set) var lost: UInt64 = 0
 
     init(servers: Int, random: SeededRandom) {
@@ -35,7 +31,6 @@ struct SimulatedNetwork {
         blocked = Array(repeating: false, count: servers * servers)
         unreachable = Array(repeating: false, count: servers)
         distances = Array(repeating: 0, count: servers * servers)
-        carriedAt = Array(repeating: 0, count: 2 * servers * servers)
     }
 
     // MARK: - Partitions
@@ -65,18 +60,10 @@ struct SimulatedNetwork {
     // MARK: - Messages
 
     /// The delays of a message in nanoseconds. There are none if it is lost, and two if it is duplicated.
-    mutating func delays(
-        from: Int, to: Int, haste: ReplicaEffects.Haste, bytes: Int, at now: UInt64
-    ) -> [UInt64] {
+    mutating func delays(from: Int, to: Int, haste: ReplicaEffects.Haste, bytes: Int) -> [UInt64] {
         if isBlocked(from: from, to: to) || random.chance(perMillion: profile.lossPerMillion) {
             lost += 1
             return []
-        }
-        if let bytesPerSecond {
-            let connection = 2 * (from * servers + to) + (haste == .urgent ? 0 : 1)
-            carriedAt[connection] =
-                max(carriedAt[connection], now) + UInt64(bytes) * 1_000_000_000 / bytesPerSecond
-            return [carriedAt[connection] - now + distances[from * servers + to]]
         }
         let isBulk = haste == .patient
         let first = distance(from: from, to: to) + delay(isBulk: isBulk, bytes: bytes)

@@ -43,13 +43,19 @@ package struct Faults: OptionSet, Sendable, Hashable {
     /// A server's disk is replaced with an older copy of itself, while other servers know what it had.
     package static let oldCopies = Faults(rawValue: 1 << 19)
 
-    package static let all = Faults(rawValue: (1 << 20) - 1)
+    /// Under a steady load, links and disks become too slow for it, and bursts of writes arrive.
+    package static let overload = Faults(rawValue: 1 << 20)
+
+    package static let all = Faults(rawValue: (1 << 21) - 1)
     package static let none: Faults = []
 
     /// With these faults, a restored server might not soon hear what it had.
     static let notWithOldCopies: Faults = [
         .loss, .delay, .failingSync, .fullDisks, .rot, .distance, .members, .transfers, .upgrades,
     ]
+
+    /// The work that these faults cause goes on after they have ended, so the time of the recovery would say nothing about the overload.
+    static let notWithOverload: Faults = [.rot, .distance, .members, .upgrades]
 
     /// Each fault with its name, in the order of their bits.
     package static let names: [(fault: Faults, name: String)] = [
@@ -58,7 +64,7 @@ package struct Faults: OptionSet, Sendable, Hashable {
         (.fullDisks, "full disks"), (.clockJumps, "clock jumps"), (.pauses, "pauses"), (.snapshots, "snapshots"),
         (.clientDeaths, "client deaths"), (.clientLoss, "client loss"), (.rot, "rot"), (.distance, "distance"),
         (.members, "members"), (.transfers, "transfers"), (.upgrades, "upgrades"),
-        (.oldCopies, "old copies"),
+        (.oldCopies, "old copies"), (.overload, "overload"),
     ]
 
     /// The name on a command line, without spaces.
@@ -87,7 +93,7 @@ package struct SimulationOptions: Sendable {
     package var servers: Int?
     /// The number of clients. If this is nil, the seed chooses it.
     package var clients: Int?
-    /// The virtual time of the phase with faults.
+    /// The virtual time of the phase with faults. It is four times as long with `overload`, which needs time to build up.
     package var faultMilliseconds: UInt64 = 4_000
     /// The virtual time in which the cluster must recover completely after the faults.
     package var healingMilliseconds: UInt64 = 60_000

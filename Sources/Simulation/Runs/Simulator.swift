@@ -16,7 +16,9 @@ package enum Simulator {
         let cluster = SimulatedCluster(seed: seed, options: drawn)
         cluster.addClients()
         cluster.beginFaults()
-        if cluster.run(milliseconds: options.faultMilliseconds) { heal(cluster, options) }
+        let isOverloaded = cluster.faults.contains(.overload)
+        if isOverloaded { cluster.beginSteadyLoad(bytes: cluster.random.pick([2_000, 5_000, 10_000]) ?? 5_000) }
+        if cluster.run(milliseconds: options.faultMilliseconds * (isOverloaded ? 4 : 1)) { heal(cluster, options) }
         if cluster.violation == nil { judge(cluster, options) }
         return result(cluster, options, seconds: (clock.now - began).inSeconds)
     }
@@ -32,6 +34,7 @@ package enum Simulator {
 
     private static func heal(_ cluster: SimulatedCluster, _ options: SimulationOptions) {
         cluster.beginHealing()
+        cluster.checkRecoveryOfRate()
         let end = cluster.now + options.healingMilliseconds * 1_000_000
         while cluster.now < end {
             guard cluster.run(milliseconds: 25) else { return }
@@ -133,7 +136,8 @@ extension Duration {
 extension SimulatedCluster {
     /// Adds as many clients as the options or the seed say.
     func addClients() {
-        let count = options.clients ?? (options.isSmallHistory ? 3 : random.within(1...6))
+        let count =
+            options.clients ?? (options.isSmallHistory ? 3 : random.within(1...(faults.contains(.overload) ? 2 : 6)))
         for _ in 0..<count {
             let client = SimulatedClient(
                 number: clients.count, random: random.fork(), options: options, drawsRights: drawsRights)

@@ -104,6 +104,7 @@ struct ClusterAdapter: ClusterView {
             HealthCheck(
                 name: "has-leader", isOK: status.leader != nil,
                 detail: status.leader == nil ? "no leader is known in term \(status.term)" : ""),
+            HealthCheck(name: "commits-in-time", isOK: status.commitProblem == nil, detail: status.commitProblem ?? ""),
             HealthCheck(
                 name: "hears-all", isOK: hasHeardAll,
                 detail: hasHeardAll ? "" : "not heard yet since this server's start: \(unheard.joined(separator: ", "))"

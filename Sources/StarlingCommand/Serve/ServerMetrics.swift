@@ -9,8 +9,8 @@ import Replica
 /// One server's status as Prometheus metrics. They have the names of etcd's metrics if there is an equivalent.
 enum ServerMetrics {
     static func families(_ status: ServerStatus) -> [MetricFamily] {
-        consensus(status) + members(status) + certificate(status) + log(status) + peers(status) + state(status)
-            + clients(status) + blobs(status)
+        consensus(status) + overload(status) + members(status) + certificate(status) + log(status) + peers(status)
+            + state(status) + clients(status) + blobs(status)
     }
 
     private static func consensus(_ status: ServerStatus) -> [MetricFamily] {
@@ -38,6 +38,25 @@ enum ServerMetrics {
             .gauge(
                 "starling_may_vote", "0 while this server repairs a damaged log and must not vote.",
                 status.mayVote ? 1 : 0),
+        ]
+    }
+
+    private static func overload(_ status: ServerStatus) -> [MetricFamily] {
+        // A follower that the leader does not hear has the same remedy as one with a slow link.
+        let present = status.overload?.label ?? status.commitProblem.map { _ in "leader" }
+        return [
+            MetricFamily(
+                name: "starling_server_overloaded", help: "1 while this server cannot commit in time, by cause.",
+                kind: .gauge,
+                series: OverloadCause.labels.map {
+                    .init(labels: [.init("cause", $0)], value: .number($0 == present ? 1 : 0))
+                }),
+            .gauge(
+                "starling_commit_delay_seconds", "How long the oldest command or entry has waited to be applied here.",
+                Double(status.commitDelayNanoseconds) / 1e9),
+            .counter(
+                "starling_proposals_refused_total", "Commands refused because they could not be committed in time.",
+                number(status.proposalsRefused)),
         ]
     }
 

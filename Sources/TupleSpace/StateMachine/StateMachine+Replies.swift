@@ -9,6 +9,12 @@ extension StateMachine {
         return true
     }
 
+    /// Whether the session knows this number, so that a command with it is a repetition and will never be executed.
+    public func hasApplied(_ session: SessionID, _ sequence: UInt64) -> Bool {
+        guard let slot = table.slot(of: session.rawValue) else { return false }
+        return table[slot].outcome(sequence) != nil
+    }
+
     /// Appends the encoded reply that the session still keeps for this command.
     /// - Returns: false, and appends nothing, if there is none.
     public func cachedReply(_ session: SessionID, _ sequence: UInt64, into reply: inout ByteWriter) -> Bool {

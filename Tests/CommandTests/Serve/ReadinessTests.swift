@@ -1,6 +1,7 @@
 import ClusterStatus
 import HTTPServer
 import Raft
+import Replica
 import Testing
 
 @testable import Cluster
@@ -42,6 +43,24 @@ import Testing
         status.mayVote = false
         status.applied = LogIndex(999)
         #expect(failed(status).map { $0.prefix { $0 != ":" } } == ["disk-has-room", "may-vote", "caught-up"])
+    }
+
+    @Test("A server that cannot commit is not ready, and the check and a metric say why") func overload() {
+        func causes(_ status: ServerStatus) -> [String] {
+            let family = ServerMetrics.families(status).first { $0.name == "starling_server_overloaded" }
+            let lines = PrometheusText.render(family.map { [$0] } ?? []).split(separator: "\n")
+            return lines.filter { $0.hasSuffix("} 1") }.map(String.init)
+        }
+        var status = status()
+        #expect(causes(status).isEmpty)
+        status.overload = .followers([NodeID(3), NodeID(2)])
+        #expect(
+            failed(status) == ["commits-in-time: it waits for b and c, whose links or disks are too slow for the load"])
+        #expect(causes(status) == [#"starling_server_overloaded{cause="followers"} 1"#])
+        status = self.status()
+        status.cluster.isCutOff = true
+        #expect(failed(status) == ["commits-in-time: the leader does not hear this server"])
+        #expect(causes(status) == [#"starling_server_overloaded{cause="leader"} 1"#])
     }
 
     @Test("What a new leader does not know of a member yet is what the member said of itself") func trailing() {

@@ -1,0 +1,112 @@
+import DequeModule
+import Raft
+
+/// Limits the bytes of commands in flight to what the cluster confirms within `horizon`, like the congestion window of TCP.
+///
+/// A command in the log or on a link cannot be taken back, and delays all later ones. So this limit is also the longest backlog that the cluster has to
+/// work off after an overload.
+struct CommandWindow: Sendable {
+    /// The commands of one log entry at the leader, or of one pass at a follower.
+    struct Flight: Sendable {
+        /// Ascends from flight to flight.
+        var number: UInt64
+        var lastKey: CommandKey?
+        var bytes: Int
+        /// The bytes that were in flight when this one left, including its own.
+        var bytesInFlight: Int
+        var sentAt: MonotonicTime
+    }
+
+    /// The least room while links or disks are known to be slow. It takes a quarter of a second at 500 kbit/s.
+    static let leastRoom = 16 << 10
+    /// The least room at other times.
+    static let usualRoom = 128 << 10
+    /// The room is at most this multiple of the bytes that were confirmed together. A few bytes say little about the speed of many.
+    private static let growth = 4
+    /// The nanoseconds for which a measurement is valid, and for which slowness is remembered.
+    private static let validity: UInt64 = 2_000_000_000
+    private static let memory: UInt64 = 30_000_000_000
+
+    /// The time in which the bytes in flight should be confirmed, in nanoseconds.
+    var horizon: UInt64 = 500_000_000
+    private(set) var room = usualRoom
+    /// The bytes in flight, including those that are collected for the next flight.
+    private(set) var bytes = 0
+    private var collected: (bytes: Int, lastKey: CommandKey?) = (0, nil)
+    private var flights: Deque<Flight> = []
+    private var measuredAt = MonotonicTime.zero
+    /// The latest flight that took nearly the whole horizon or longer.
+    private var slowFlight: (bytes: Int, nanoseconds: UInt64, endedAt: MonotonicTime)?
+
+    var oldest: Flight? { flights.first }
+
+    /// The nanoseconds for which the oldest flight has been waiting for its confirmation.
+    func delay(at now: MonotonicTime) -> UInt64 { flights.first.map { now.since($0.sentAt) } ?? 0 }
+
+    /// An empty window has room for any one command.
+    func hasRoom(for count: Int) -> Bool { bytes == 0 || bytes + count <= room }
+
+    /// The nanoseconds that this many bytes need at the present speed; 0 unless the cluster is slow now.
+    func time(for count: Int, at now: MonotonicTime) -> UInt64 {
+        if let oldest = flights.first, isSlow(now.since(oldest.sentAt)) {
+            return Self.scale(now.since(oldest.sentAt), by: count, over: oldest.bytesInFlight)
+        }
+        guard let slowFlight, now.since(slowFlight.endedAt) < horizon else { return 0 }
+        return Self.scale(slowFlight.nanoseconds, by: count, over: slowFlight.bytes)
+    }
+
+    /// Adds a command to the next flight.
+    mutating func collect(_ count: Int, _ key: CommandKey?) {
+        bytes += count
+        collected = (collected.bytes + count, key)
+    }
+
+    /// Makes a flight of the collected commands, if there are any.
+    mutating func dispatch(as number: UInt64, at now: MonotonicTime) {
+        guard collected.bytes > 0 else { return }
+        flights.append(
+            Flight(
+                number: number, lastKey: collected.lastKey, bytes: collected.bytes, bytesInFlight: bytes, sentAt: now))
+        collected = (0, nil)
+    }
+
+    /// Ends all flights up to this number, and adapts the room to the time that the last one took.
+    mutating func confirm(through number: UInt64, at now: MonotonicTime) {
+        var last: Flight?
+        while let first = flights.first, first.number <= number {
+            last = flights.removeFirst()
+            bytes -= first.bytes
+        }
+        guard let last else { return }
+        let took = max(now.since(last.sentAt), 1)
+        if isSlow(took) { slowFlight = (last.bytesInFlight, took, now) }
+        let inTime = Int(clamping: Self.scale(horizon, by: last.bytesInFlight, over: Int(clamping: took)))
+        let measured = max(min(inTime, Self.growth * last.bytesInFlight), floor(at: now))
+        // A quick flight with few bytes does not show that the cluster has become slower.
+        guard took > horizon || measured >= room || now.since(measuredAt) >= Self.validity else { return }
+        (room, measuredAt) = (measured, now)
+    }
+
+    /// Forgets an old measurement, because the links may have changed since.
+    mutating func age(to now: MonotonicTime) {
+        if bytes == 0, now.since(measuredAt) >= Self.validity { room = floor(at: now) }
+    }
+
+    /// Gives up all flights, because no confirmation will come. Their bytes may still occupy the links, so the room starts small again.
+    mutating func abandon(at now: MonotonicTime) {
+        if !flights.isEmpty { (room, measuredAt) = (Self.leastRoom, now) }
+        flights.removeAll()
+        (bytes, collected) = (0, (0, nil))
+    }
+
+    private func isSlow(_ nanoseconds: UInt64) -> Bool { nanoseconds >= horizon / 4 * 3 }
+
+    private func floor(at now: MonotonicTime) -> Int {
+        slowFlight.map { now.since($0.endedAt) < Self.memory } ?? false ? Self.leastRoom : Self.usualRoom
+    }
+
+    /// Computes `value * factor / divisor` without an overflow.
+    private static func scale(_ value: UInt64, by factor: Int, over divisor: Int) -> UInt64 {
+        UInt64(min(Double(value) * Double(factor) / Double(max(divisor, 1)), 1e18))
+    }
+}

@@ -1,0 +1,46 @@
+import Replica
+
+/// Links with a limited bandwidth. Each has two connections: number `2 * link` for urgent messages, and `2 * link + 1` for all others.
+extension SimulatedCluster {
+    /// Sets the speed of each connection between servers.
+    /// - Parameter server: limits only the connections from and to this server.
+    package func slowLinks(bytesPerSecond: UInt64, of server: Int? = nil) {
+        if connections.isEmpty {
+            let usual = SimulatedConnection(bytesPerSecond: Self.usualLinkSpeed)
+            connections = Array(repeating: usual, count: 2 * servers.count * servers.count)
+        }
+        for number in connections.indices where server.map({ touches(number, $0) }) ?? true {
+            connections[number].setSpeed(bytesPerSecond, at: now)
+            planCarrying(number)
+        }
+    }
+
+    /// The bytes that wait on the fullest connection.
+    package var largestBacklog: Int { connections.map(\.byteCount).max() ?? 0 }
+
+    func carry(_ message: ReplicaEffects.PeerBytes, from server: SimulatedServer, to: Int) {
+        let number = 2 * (server.number * servers.count + to) + (message.haste == .urgent ? 0 : 1)
+        if connections[number].append(.init(from: server.id, to: message.to, bytes: message.bytes), at: now) {
+            planCarrying(number)
+        }
+    }
+
+    func finishCarrying(_ number: Int) {
+        guard let message = connections[number].takeCarried(at: now) else { return }
+        plan(.deliver(to: message.to, from: message.from, bytes: message.bytes), after: network.distances[number / 2])
+        planCarrying(number)
+    }
+
+    func breakConnections(of server: SimulatedServer) {
+        for number in connections.indices where touches(number, server.number) { connections[number].reset() }
+    }
+
+    private func planCarrying(_ number: Int) {
+        if let time = connections[number].carriedAt { plan(.carried(connection: number), at: time) }
+    }
+
+    private func touches(_ connection: Int, _ server: Int) -> Bool {
+        let (from, to) = (connection / 2).quotientAndRemainder(dividingBy: servers.count)
+        return from == server || to == server
+    }
+}

@@ -1,0 +1,62 @@
+import Raft
+import Testing
+
+@testable import Replica
+
+@Suite("The window of commands in flight")
+struct CommandWindowTests {
+    private var window = CommandWindow()
+    private var milliseconds: UInt64 = 100_000
+    private var now: MonotonicTime { MonotonicTime(nanoseconds: milliseconds * 1_000_000) }
+
+    private mutating func fly(_ bytes: Int, for duration: UInt64) {
+        window.collect(bytes, nil)
+        window.dispatch(as: milliseconds, at: now)
+        milliseconds += duration
+        window.confirm(through: milliseconds, at: now)
+    }
+
+    @Test("The room grows quickly while it is used, and small commands do not shrink it")
+    mutating func growth() {
+        fly(100, for: 1)
+        #expect(window.room == CommandWindow.usualRoom, "a few bytes say nothing about the speed of many")
+        fly(100_000, for: 1)
+        fly(400_000, for: 4)
+        #expect(window.room == 1_600_000)
+        fly(100, for: 1)
+        #expect(window.room == 1_600_000)
+        milliseconds += 2_000
+        window.age(to: now)
+        #expect(window.room == CommandWindow.usualRoom)
+    }
+
+    @Test(
+        "After a slow flight, the room is what is confirmed within the horizon, and a quick small one does not undo that"
+    )
+    mutating func slowness() {
+        fly(120_000, for: 2_000)
+        #expect(window.room == 30_000)
+        #expect(window.time(for: 60_000, at: now) == 1_000_000_000)
+        milliseconds += 3_000
+        fly(100, for: 1)
+        #expect(window.room == CommandWindow.leastRoom)
+        #expect(window.time(for: 60_000, at: now) == 0)
+        milliseconds += 30_000
+        fly(100, for: 1)
+        #expect(window.room == CommandWindow.usualRoom)
+    }
+
+    @Test("An empty window takes any command, and a confirmation ends all earlier flights")
+    mutating func accounting() {
+        #expect(window.hasRoom(for: 1 << 20))
+        for number: UInt64 in 1...3 {
+            window.collect(40_000, nil)
+            window.dispatch(as: number, at: now)
+        }
+        #expect(!window.hasRoom(for: 40_000))
+        window.confirm(through: 2, at: now)
+        #expect(window.bytes == 40_000 && window.oldest?.number == 3)
+        window.abandon(at: now)
+        #expect(window.bytes == 0 && window.room == CommandWindow.leastRoom)
+    }
+}
