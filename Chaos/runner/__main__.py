@@ -16,6 +16,7 @@ from typing import Any
 
 import faults
 from network import Network
+from recovery import RecoveryCheck
 from servers import GUEST, Servers
 
 NAMES = ["a", "b", "c"]
@@ -33,6 +34,9 @@ def options() -> argparse.Namespace:
     parser.add_argument("--program", default=".build/release/starling", help="the starling to test")
     parser.add_argument("--clients", default=".build/release/chaos-clients", help="the clients' program")
     parser.add_argument("--transport", choices=("zeromq", "http"), default="zeromq", help="between the servers")
+    parser.add_argument(
+        "--recovery", type=float, metavar="SECONDS", help="no random faults: only measure the recovery from links that are slow for so long"
+    )
     parser.add_argument("--keep", action="store_true", help="keep logs and history, which are kept anyway if something is wrong")
     return parser.parse_args()
 
@@ -127,6 +131,37 @@ def play(chosen: argparse.Namespace, network: Network, directory: Path) -> tuple
         servers.close()
 
 
+def check_recovery(chosen: argparse.Namespace, network: Network, directory: Path) -> bool:
+    servers = Servers(Path(chosen.program).absolute(), network, NAMES, directory, say, chosen.transport)
+    try:
+        servers.prepare()
+        for name in NAMES:
+            servers.start(name)
+        servers.wait_ready()
+        problems = RecoveryCheck(servers, say).run(chosen.recovery)
+    finally:
+        servers.close()
+    for problem in problems:
+        say(f"VIOLATION: {problem}")
+    return not problems
+
+
+def check_history(chosen: argparse.Namespace, network: Network, directory: Path) -> bool:
+    count, result, unexpected = play(chosen, network, directory)
+    verdict = result["verdict"]
+    violations = verdict["violations"] + unexpected
+    for violation in violations:
+        say(f"VIOLATION: {violation}")
+    if verdict["undecided"]:
+        say(f"{verdict['undecided']} of {verdict['spaces']} spaces were too tangled to be judged")
+    say(
+        f"chaos: {count} faults, {verdict['operations']:,} operations and {result['jobs']:,} jobs, {len(violations)} violations, "
+        f"longest time without service {verdict['longestGap']:.2f} s, from {verdict['gapBegan']:.1f} s on; "
+        f"while links were slow {result['slowGap']:.2f} s"
+    )
+    return bool(not violations and verdict["operations"] > 0 and verdict["undecided"] * 20 <= verdict["spaces"])
+
+
 def main() -> None:
     chosen = options()
     # Also when it is stopped it repairs and removes everything.
@@ -140,19 +175,7 @@ def main() -> None:
     isGood = False
     try:
         with Network([*NAMES, GUEST, "clients"]) as network:
-            count, result, unexpected = play(chosen, network, directory)
-        verdict = result["verdict"]
-        violations = verdict["violations"] + unexpected
-        for violation in violations:
-            say(f"VIOLATION: {violation}")
-        if verdict["undecided"]:
-            say(f"{verdict['undecided']} of {verdict['spaces']} spaces were too tangled to be judged")
-        isGood = not violations and verdict["operations"] > 0 and verdict["undecided"] * 20 <= verdict["spaces"]
-        say(
-            f"chaos: {count} faults, {verdict['operations']:,} operations and {result['jobs']:,} jobs, {len(violations)} violations, "
-            f"longest time without service {verdict['longestGap']:.2f} s, from {verdict['gapBegan']:.1f} s on; "
-            f"while links were slow {result['slowGap']:.2f} s"
-        )
+            isGood = (check_history if chosen.recovery is None else check_recovery)(chosen, network, directory)
     finally:
         if isGood and not chosen.keep:
             shutil.rmtree(directory, ignore_errors=True)

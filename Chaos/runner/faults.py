@@ -5,6 +5,7 @@ import time
 from abc import ABC, abstractmethod
 from random import Random
 
+from recovery import LIMIT, SteadyLoad
 from servers import GUEST, Servers
 
 
@@ -154,6 +155,26 @@ class SlowLinks(Fault):
             self.network.speed_up(name)
 
 
+class LinksThatHeal(SlowLinks):
+    """All links are too slow for a steady load. When they are good again, the load must soon succeed."""
+
+    def begin(self) -> str:
+        self.lasts = self.random.uniform(8, 14)
+        self.slow = self.servers.names
+        megabits = self.random.choice([0.25, 0.5, 1])
+        if not all(self.network.slow_down(name, megabits) for name in self.slow):
+            self.lasts = 0
+        self.load = SteadyLoad(self.servers, 5_000).__enter__()
+        return f"links of {megabits} Mbit/s at all servers under 20 writes of 5 kB a second, and then good links"
+
+    def end(self) -> None:
+        super().end()
+        seconds = self.load.recovery(time.monotonic())
+        self.load.__exit__()
+        if seconds > LIMIT:
+            self.servers.unexpected.append(f"writes still failed {LIMIT:.0f} s after slow links were good again")
+
+
 class FullDisk(Fault):
     def begin(self) -> str:
         self.name = self.leader_or_any() if self.random.random() < 0.5 else self.any()[0]
@@ -215,6 +236,7 @@ ALL: list[type[Fault]] = [
     OneWay,
     Bridge,
     SlowLinks,
+    LinksThatHeal,
     FullDisk,
     ClockJump,
     Transfer,

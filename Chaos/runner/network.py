@@ -77,9 +77,9 @@ class Network:
         number = self.hosts.index(host)
         return [(host, f"w{number}"), ("switch", f"v{number}")]
 
-    def slow_down(self, host: str, megabits: int) -> bool:
+    def slow_down(self, host: str, megabits: float) -> bool:
         """Lets no more than this in or out in a second, each behind a queue of up to 0.4 s. False if this kernel cannot."""
-        shape = ["tbf", "rate", f"{megabits}mbit", "burst", "16kb", "latency", "400ms"]
+        shape = ["tbf", "rate", f"{megabits * 1000:.0f}kbit", "burst", "16kb", "latency", "400ms"]
         results = [self.inside(at, "tc", "qdisc", "replace", "dev", device, "root", *shape, check=False) for at, device in self.ends(host)]
         return all(result.returncode == 0 for result in results)
 

@@ -217,6 +217,16 @@ class Servers:
             return None
         return status
 
+    def is_ready(self, name: str) -> bool:
+        """Asks on the server's own host, so that slow links do not matter."""
+        words = ["curl", "-sf", "-m", "2", f"http://{self.network.address(name)}:7480/readyz"]
+        return self.network.inside(name, *words, check=False).returncode == 0
+
+    def mebibytes(self, name: str, field: str) -> float:
+        """A server's memory: `VmRSS` now, or `VmHWM` at its peak."""
+        lines = Path(f"/proc/{self.processes[name].pid}/status").read_text(encoding="ascii").splitlines()
+        return next(int(line.split()[1]) / 1024 for line in lines if line.startswith(field))
+
     def write_long(self, name: str, count: int) -> None:
         """Begins so many writes of 0.9 MB at a server, from which the tuples go by themselves. What becomes of them is not judged."""
         body = self.path("long.json")
