@@ -188,7 +188,7 @@ struct SnapshotSender: Sendable {
         let patience = pace.patienceMilliseconds * 1_000_000
         if now.since(stream.begunAgainAt) > patience / 5 {
             // The pieces may only be slow. A small copy adds little to the link, and its answer shows what the receiver has.
-            stream.pieceBytes = Outgoing.smallestPiece
+            (stream.pieceBytes, stream.doubledUpTo) = (Outgoing.smallestPiece, nil)
             stream.beginAgain(at: now)
         }
         outgoing[peer] = stream
