@@ -203,3 +203,16 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: starling, instance: a}
             exp_annotations: {summary: "a keeps refusing writes or leaving them unconfirmed", description: "Links or disks may be too slow for bursts of writes. docs/administration/troubleshooting.md"}
+  - interval: 1m
+    input_series:
+      - {series: 'starling_last_backup_timestamp_seconds{job="starling", instance="a"}', values: '60x10 0x80'}
+      - {series: 'starling_last_backup_timestamp_seconds{job="starling-new", instance="b"}', values: '0x90'}
+    alert_rule_test:
+      - eval_time: 60m
+        alertname: StarlingBackupGone
+        exp_alerts: []
+      - eval_time: 80m
+        alertname: StarlingBackupGone
+        exp_alerts:
+          - exp_labels: {severity: warning, job: starling}
+            exp_annotations: {summary: "The last backup is gone, and no new one has been made", description: "The page /admin/backups says why. docs/administration/backup.md"}

@@ -97,6 +97,15 @@ groups:
         annotations:
           summary: "The last good backup is {{ $value | humanizeDuration }} old"
           description: "The page /admin/backups says why. docs/administration/backup.md"
+      - alert: StarlingBackupGone
+        expr: >-
+          max by (job) (starling_last_backup_timestamp_seconds{job=~"starling.*"}) == 0
+          and max by (job) (max_over_time(starling_last_backup_timestamp_seconds{job=~"starling.*"}[14d])) > 0
+        for: 1h
+        labels: {severity: warning}
+        annotations:
+          summary: "The last backup is gone, and no new one has been made"
+          description: "The page /admin/backups says why. docs/administration/backup.md"
       - alert: StarlingObjectStoreDown
         expr: starling_object_store_up{job=~"starling.*"} == 0
         for: 5m
