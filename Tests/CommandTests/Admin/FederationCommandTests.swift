@@ -24,32 +24,46 @@ import Testing
     func restored() async throws {
         let settings = ["--password-rounds", "10", "--public-address", "https://blog.example"]
         try await withCluster(servers: 1, settings) { cluster in
-            _ = try await cluster.run(["admin", "user", "create", "ada", "--role", "admin"], input: AppUser.password)
-            try #require(try await cluster.run(["admin", "federation", "on"]) { $0.code == 0 }.code == 0)
-            // The server names its cluster in the setting before it makes the key.
-            let port = try cluster.httpPort("a")
-            _ = try await cluster.run(["admin", "federation"]) { _ in
-                Ports.ask("/actor", port: port, headers: ["Accept: application/activity+json"]).contains("publicKeyPem")
-            }
-            try #require(try await cluster.run(["operator", "snapshot", "save", "--out", "backup"]).code == 0)
-            #expect(try await cluster.stop("a") == 0)
-            let plan = ["cluster", "plan", "--servers", "a=127.0.0.1:\(cluster.base)", "--out", "new"]
-            let restore = ["operator", "snapshot", "restore", "backup", "--data", "new-a", "--plan", "new/a.plan.json"]
-            #expect(try await Program.run(plan, in: cluster.directory).code == 0)
-            let said = try await Program.run(restore, in: cluster.directory).output
-            #expect(said.contains("Federation is paused") && said.contains("starling admin federation on"), "\(said)")
-            try cluster.start("a", settings + ["--data", "new-a", "--plan", "new/a.plan.json"])
-            try await cluster.waitUntilReady("a")
-            func run(_ arguments: String...) async throws -> String {
-                let files = ["--client-file", "new/client.json", "--operator-file", "new/operator.json"]
-                return try await cluster.run(["admin", "federation"] + arguments + files).output
-            }
-            let (text, json) = (try await run("state"), try await run("state", "--json"))
+            try await federate(cluster)
+            try await restore(cluster, settings)
+            let text = try await federation(["state"], at: cluster)
+            let json = try await federation(["state", "--json"], at: cluster)
             #expect(text.hasPrefix("federation: paused\n") && text.contains("starling admin federation on"), "\(text)")
             #expect(json.contains(#""paused":true"#) && json.contains("starling admin federation on"), "\(json)")
-            #expect(try await run("on").hasPrefix("federation: on\n"))
-            #expect(try await run("state", "--json").contains(#""paused":false,"problems":[]"#))
+            let resumed = try await federation(["on"], at: cluster)
+            #expect(resumed.hasPrefix("federation: on\n"))
+            let state = try await federation(["state", "--json"], at: cluster)
+            #expect(state.contains(#""paused":false,"problems":[]"#))
         }
+    }
+
+    private func federate(_ cluster: TestCluster) async throws {
+        _ = try await cluster.run(["admin", "user", "create", "ada", "--role", "admin"], input: AppUser.password)
+        let switched = try await cluster.run(["admin", "federation", "on"]) { $0.code == 0 }
+        try #require(switched.code == 0)
+        // The server names its cluster in the setting before it makes the key.
+        let port = try cluster.httpPort("a")
+        _ = try await cluster.run(["admin", "federation"]) { _ in
+            Ports.ask("/actor", port: port, headers: ["Accept: application/activity+json"]).contains("publicKeyPem")
+        }
+    }
+
+    private func restore(_ cluster: TestCluster, _ settings: [String]) async throws {
+        try #require(try await cluster.run(["operator", "snapshot", "save", "--out", "backup"]).code == 0)
+        #expect(try await cluster.stop("a") == 0)
+        let plan = ["cluster", "plan", "--servers", "a=127.0.0.1:\(cluster.base)", "--out", "new"]
+        let restore = ["operator", "snapshot", "restore", "backup", "--data", "new-a", "--plan", "new/a.plan.json"]
+        #expect(try await Program.run(plan, in: cluster.directory).code == 0)
+        let said = try await Program.run(restore, in: cluster.directory).output
+        #expect(said.contains("Federation is paused") && said.contains("starling admin federation on"), "\(said)")
+        try cluster.start("a", settings + ["--data", "new-a", "--plan", "new/a.plan.json"])
+        try await cluster.waitUntilReady("a")
+    }
+
+    /// Runs `admin federation` at the restored cluster.
+    private func federation(_ arguments: [String], at cluster: TestCluster) async throws -> String {
+        let files = ["--client-file", "new/client.json", "--operator-file", "new/operator.json"]
+        return try await cluster.run(["admin", "federation"] + arguments + files).output
     }
 
     @Test("Operators import a list that people share, and export it as Mastodon reads it")
