@@ -165,6 +165,32 @@ struct AdmissionTests {
         #expect(bytes.count < 60_000)
     }
 
+    @Test("A follower does not wait for entries that the leader no longer has")
+    func shorterLog() {
+        var lag = ApplyLag()
+        let start = MonotonicTime(nanoseconds: 1_000_000_000)
+        lag.leaderHas(LogIndex(1_000), at: start)
+        lag.leaderHas(LogIndex(900), at: start)
+        let measured = lag.measure(applied: LogIndex(900), at: start.advanced(byMilliseconds: 5_000))
+        #expect(measured == 0)
+    }
+
+    @Test("A long command that is refused after an earlier sending ends at once, with its outcome unknown")
+    func refusedLongCommand() {
+        var world = World(3)
+        let leader = world.elect()
+        let follower = world.followers[0]
+        world.open(follower)
+        let id = world.servers[leader].replica.id
+        world.loses = { if case .forward? = $0.message { true } else { false } }
+        let token = world.command(follower, sized(900_000), 1)
+        world.run(milliseconds: 100)
+        world.pass(follower) { $0.connectionLost(id) }
+        world.run(milliseconds: 1_500)
+        world.pass(follower) { $0.receiveRefused([CommandKey(session: SessionID(1), sequence: 1)]) }
+        #expect(world.failure(follower, token) == .outcomeUnknown)
+    }
+
     @Test("A leader proposes the end of a lease once, however long the commit takes")
     func expiry() {
         var world = World(3)

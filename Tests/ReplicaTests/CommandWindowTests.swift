@@ -46,6 +46,12 @@ struct CommandWindowTests {
         #expect(window.room == CommandWindow.usualRoom)
     }
 
+    @Test("A pause under a small command does not count as a slow link")
+    mutating func pause() {
+        fly(100, for: 400)
+        #expect(window.time(for: 1_000_000, at: now) == 0)
+    }
+
     @Test("An empty window takes any command, and a confirmation ends all earlier flights")
     mutating func accounting() {
         #expect(window.hasRoom(for: 1 << 20))

@@ -142,14 +142,18 @@ extension Replica {
     // MARK: - Refused commands
 
     /// Handles commands that the leader refused, because it is overloaded, or because they need a higher feature level. Commands that were sent only
-    /// once were certainly not done, and fail. The rest is sent again until its time is up.
+    /// once were certainly not done, and fail. Other short ones are sent again until their time is up.
     mutating func receiveRefused(_ keys: [CommandKey]) {
         let level = levelAwaited
         for key in keys {
             if key.session == commands.probeSession { confirmProbe(key, isApplied: false) }
             guard let pending = commands.pending[key], let sentAt = pending.sentAt else { continue }
             confirmForwarded(.init(ofBytes: pending.command.count), through: sentAt, isApplied: false)
-            guard pending.timesSent <= 1 else { continue }
+            guard pending.timesSent <= 1 else {
+                // A long command is not sent again unless the connection breaks. Its client must not wait for minutes.
+                if pending.command.count >= LongCommands.length { fail(key, .unconfirmed) }
+                continue
+            }
             let early = pending.command.withUnsafeBytes { Self.notYet($0, at: level) ?? notYetOfOlderLeader($0) }
             if let early { fail(key, early) } else { refuseAsBusy(key) }
         }

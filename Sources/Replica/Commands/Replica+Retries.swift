@@ -99,7 +99,7 @@ extension Replica {
 }
 
 extension Failure {
-    fileprivate static let unconfirmed = Failure(
+    static let unconfirmed = Failure(
         .outcomeUnknown, "the cluster did not confirm in time; it may have been done")
 }
 

@@ -9,6 +9,8 @@ struct ApplyLag: Sendable {
     private var reports: Deque<(index: LogIndex, at: MonotonicTime)> = []
 
     mutating func leaderHas(_ index: LogIndex, at now: MonotonicTime) {
+        // The leader's log can be shorter in a later term.
+        while let last = reports.last, last.index > index { reports.removeLast() }
         guard index > reports.last?.index ?? .zero else { return }
         if reports.count < Self.mostReports {
             reports.append((index, now))

@@ -23,6 +23,8 @@ struct CommandWindow: Sendable {
     static let usualRoom = 128 << 10
     /// The room is at most this multiple of the bytes that were confirmed together. A few bytes say little about the speed of many.
     private static let growth = 4
+    /// If fewer bytes than these take long, the cause is a pause, and their time says nothing about the speed.
+    private static let leastSample = 4 << 10
     /// The nanoseconds for which a measurement is valid, and for which slowness is remembered.
     private static let validity: UInt64 = 2_000_000_000
     private static let memory: UInt64 = 30_000_000_000
@@ -48,10 +50,12 @@ struct CommandWindow: Sendable {
 
     /// The nanoseconds that this many bytes need at the present speed; 0 unless the cluster is slow now.
     func time(for count: Int, at now: MonotonicTime) -> UInt64 {
-        if let oldest = flights.first, isSlow(now.since(oldest.sentAt)) {
+        if let oldest = flights.first, oldest.bytesInFlight >= Self.leastSample, isSlow(now.since(oldest.sentAt)) {
             return Self.scale(now.since(oldest.sentAt), by: count, over: oldest.bytesInFlight)
         }
-        guard let slowFlight, now.since(slowFlight.endedAt) < horizon else { return 0 }
+        guard let slowFlight, slowFlight.bytes >= Self.leastSample, now.since(slowFlight.endedAt) < horizon else {
+            return 0
+        }
         return Self.scale(slowFlight.nanoseconds, by: count, over: slowFlight.bytes)
     }
 
