@@ -18,6 +18,8 @@ struct SetupRun {
 
     /// - Parameter machines: the number of machines that the cluster will have.
     func perform(machines: Int, flags: String) async throws {
+        // The service must be able to read its files, whatever root's umask is. Files with secrets have their own modes.
+        umask(0o022)
         try failover.install()
         let hasChanged = !files.changes.isEmpty
         let ordersAgain = try certificate?.prepare() ?? false
