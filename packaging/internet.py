@@ -90,7 +90,9 @@ class Internet:
         silence(server)
         silent = time.time()
         lines = self.machine.run(CALLS.format(watch=WATCH, name=NAME)).splitlines()
-        return [Call(float(began) - silent, status, float(seconds)) for began, status, seconds in map(str.split, lines)]
+        calls = [Call(float(began) - silent, status, float(seconds)) for began, status, seconds in map(str.split, lines)]
+        # The lines come in the order in which the calls ended.
+        return sorted(calls, key=lambda call: call.began)
 
 
 def write(machine: Machine, path: str, text: str) -> None:

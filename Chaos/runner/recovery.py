@@ -27,7 +27,7 @@ class Write:
 
 
 class SteadyLoad:
-    """20 writes a second, shared among the servers. Each writer runs on its server's host, so that only the servers' messages use the links."""
+    """20 writes a second, shared among the servers. Each writer runs on its server's host, so that it uses no link."""
 
     def __init__(self, servers: Servers, size: int, names: list[str] | None = None) -> None:
         self.servers, self.size, self.names = servers, size, names or servers.names
@@ -60,7 +60,7 @@ class SteadyLoad:
         return [Write(**json.loads(line)) for line in self.log.read_text(encoding="ascii").split("\n")[:-1]]
 
     def recovery(self, healed: float) -> float:
-        """Waits, and returns the seconds from `healed` to the last write that failed. More than LIMIT means that the load did not recover."""
+        """Waits, and returns the seconds from `healed` to the last write that failed. More than LIMIT means no recovery."""
         end = healed + LIMIT + 3
         # Servers answer within four seconds.
         time.sleep(max(0.0, end + 4.5 - time.monotonic()))
@@ -71,7 +71,7 @@ class SteadyLoad:
 
 
 class RecoveryCheck:
-    """Overloads a cluster in several ways, and prints a line for each. The links carry 8 Mbit/s, or four to ten times the load, when they are good."""
+    """Overloads a cluster in several ways, and prints a line for each. Good links carry 8 Mbit/s."""
 
     def __init__(self, servers: Servers, say: Callable[[str], None]) -> None:
         self.servers, self.say = servers, say
@@ -95,7 +95,8 @@ class RecoveryCheck:
         return self.problems
 
     def slow_links(self, seconds: float, megabits: float, size: int, at_leader: bool) -> None:
-        title = f"{megabits * 1000:.0f} kbit/s for {seconds:.0f} s, writes of {size // 1000} kB at {'the leader' if at_leader else 'all servers'}"
+        place = "the leader" if at_leader else "all servers"
+        title = f"{megabits * 1000:.0f} kbit/s for {seconds:.0f} s, writes of {size // 1000} kB at {place}"
         with SteadyLoad(self.servers, size, [self.leader()] if at_leader else None) as load:
             before = self.warm_up()
             self.set_links(megabits)
