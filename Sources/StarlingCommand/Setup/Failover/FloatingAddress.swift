@@ -12,6 +12,11 @@ struct FloatingAddress {
     init(_ address: IPAddress, _ plan: SetupPlan, networks: [LocalNetwork]) throws(CLIError) {
         let others = networks.filter { $0.address != address }
         guard let network = others.first(where: { $0.contains(address) }) else {
+            guard others.count == networks.count else {
+                throw CLIError(
+                    .wrongUsage,
+                    "the floating address \(address) is in use by server \(plan.name): choose an unused one")
+            }
             let list = others.isEmpty ? "none" : others.map(\.description).joined(separator: ", ")
             throw CLIError(
                 .wrongUsage,
