@@ -42,6 +42,7 @@ struct BackOffTests {
         cluster.setAll { $0.lostReplies = 100 }
         let before = cluster.counters.commandsApplied
         take.cancel()
+        // The test expects that nothing happens, so it waits for six of the client's intervals between cancellations.
         try await Task.sleep(for: .milliseconds(1_500))
         #expect(cluster.counters.commandsApplied - before <= 1)
         await client.close()

@@ -91,7 +91,7 @@ final class MentionSearch: Sendable {
                     let stored: Void? = try? await BackOff.whileBusy {
                         try await microblog.federation.remember(person, telling: post.act)
                     }
-                    // Only this write makes the post go to that person.
+                    // The post is delivered to that person only after this write.
                     if stored == nil { silent.append(name) }
                 } else if result?.isSilent ?? true {
                     silent.append(name)

@@ -35,6 +35,7 @@ package struct BackOff: Sendable {
                 let retry = ContinuousClock.now + pauses.next()
                 let last = end ?? ContinuousClock.now + patience
                 end = last
+                // The sleep throws only if the task is cancelled. The caller then gets the refusal, too.
                 guard (error as? Failure)?.code == .busy, retry < last, (try? await Task.sleep(until: retry)) != nil
                 else { throw error }
             }

@@ -16,7 +16,10 @@ extension FederationService {
             do {
                 try await doChores()
                 pauses.reset()
-            } catch { try? await Task.sleep(for: pauses.next()) }
+            } catch {
+                // The cluster does not announce the end of an overload, so wait longer each time. The sleep throws only if the task is cancelled.
+                try? await Task.sleep(for: pauses.next())
+            }
             if ContinuousClock.now >= nextTidying, (try? await tidy(at: clock.now)) != nil {
                 nextTidying = .now + .seconds(600)
             }

@@ -33,6 +33,7 @@ struct LocalNetwork: Equatable, CustomStringConvertible {
         _ = try ip.run(["neighbor", "flush"] + entry)
         // Port 9 discards what it gets.
         _ = Machine.withSocket(SOCK_DGRAM, other, port: 9) { sendto($0, "", 0, 0, $1, $2) }
+        // `ip` cannot wait for the neighbor's answer, so poll its table.
         for _ in 0..<15 {
             try await Task.sleep(for: .milliseconds(100))
             let words = try ip.run(["neighbor", "show"] + entry).output.split(whereSeparator: \.isWhitespace)
