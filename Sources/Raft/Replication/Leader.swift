@@ -222,8 +222,8 @@ extension Node {
                 if progress[i].next != log.last.next { progress[i].retreat(to: log.last.next) }
                 break
             }
-            // The answer to a heartbeat that overtook the entries does not show that they arrived.
-            let saysNothing = isBackedUp(progress[i]) && match <= progress[i].match
+            // A heartbeat may have overtaken entries. Its answer does not show that they arrived, and must not make their rejection look outdated.
+            let saysNothing = match <= progress[i].match && match < progress[i].next.previous
             progress[i].accept(match, sentAt: saysNothing ? 0 : response.sentAt, base: log.base, now: now)
         case .rejected(let previous, let hintIndex, let hintTerm):
             guard progress[i].believesRejection(of: previous, sentAt: response.sentAt) else { break }
