@@ -77,6 +77,20 @@ struct SlowLinkTests {
         #expect(bench.node.checkInvariants() == [])
     }
 
+    @Test("A rejection counts even if the answer to a later, urgent heartbeat has overtaken it")
+    func overtakenRejection() throws {
+        var bench = Bench.leader { _ in }
+        var effects = Effects()
+        try bench.node.propose([1], into: &effects)
+        answer(&bench, .accepted(match: LogIndex(1)), sentAt: 3_000)
+        tick(&bench, 3_120)
+        answer(&bench, .accepted(match: LogIndex(1)), sentAt: 3_120)
+        let rejected = AppendResponse.Result.rejected(
+            previousIndex: LogIndex(2), hintIndex: LogIndex(1), hintTerm: Term(2))
+        answer(&bench, rejected, sentAt: 3_060)
+        #expect(sent(bench.last) == [Sent(previous: 1, entries: 1)])
+    }
+
     @Test("The time that long entries take is not taken for the network's round trip")
     func roundTrips() throws {
         var bench = try leader { $0.adaptiveTimeoutMilliseconds = 150...3_000 }
