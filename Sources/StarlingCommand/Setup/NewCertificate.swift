@@ -13,13 +13,13 @@ struct NewCertificate {
     private static let patience = Duration.seconds(120)
     private var data: String { plan.places.data(of: plan.name) }
 
-    /// Begins with the certificate that certbot has renewed so far, and forgets why an earlier order failed.
-    /// - Returns: whether one had failed. A server that starts again orders a certificate at once.
+    /// Begins with the certificate that certbot has renewed so far.
+    /// - Returns: whether an earlier order failed. A server that starts again orders a certificate at once.
     func prepare() throws -> Bool {
         if let name = plan.publicAddress?.name {
             try Certbot.handOver(name, to: CertificateRenewal.certificateFile(in: data))
         }
-        return unlink(CertificateRenewal.problemFile(in: data)) == 0
+        return FileManager.default.fileExists(atPath: CertificateRenewal.problemFile(in: data))
     }
 
     /// Waits until the server has the certificate. It looks again and again, because the server is another process, which only writes files.
@@ -27,6 +27,8 @@ struct NewCertificate {
     func wait() async throws(CLIError) {
         guard let name = plan.publicAddress?.name else { return }
         guard !isThere(for: name) else { return }
+        // The file may be from before the server's restart. If the problem remains, the server writes it again.
+        unlink(CertificateRenewal.problemFile(in: data))
         Terminal.progress("getting the certificate\n")
         let deadline = ContinuousClock.now + Self.patience
         var reason = "it takes long; `journalctl -u starling@\(plan.name)` shows more"
