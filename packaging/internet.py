@@ -18,9 +18,6 @@ RESOLVER = """server:
 stub-zone:
   name: example.
   stub-addr: {registry}
-remote-control:
-  control-enable: yes
-  control-interface: /run/unbound.ctl
 """
 
 # A call is normal if it gets the page, and has found the name and connected within this time, in seconds.
@@ -71,7 +68,8 @@ class Internet:
     def enter(self, records: list[str]) -> None:
         """Replaces the site's records in the zone above it, and skips the time that resolvers would need to notice."""
         write(self.machine, "/etc/gdnsd/zones/example", PARENT_ZONE + "$TTL 3600\n" + "".join(f"{each}\n" for each in records))
-        self.machine.run("gdnsdctl reload-zones && unbound-control flush_zone example && unbound-control flush_infra all")
+        # Emptying the cache is not enough: queries in flight would put the old records back.
+        self.machine.run("gdnsdctl reload-zones && systemctl reset-failed unbound && systemctl restart unbound")
 
     def ask(self, question: str) -> set[str]:
         return set(self.machine.attempt(f"dig +short +time=2 +tries=1 {question}").stdout.splitlines())
