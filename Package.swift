@@ -18,7 +18,13 @@ func program(_ name: String, _ dependencies: [Target.Dependency], path: String) 
 }
 
 func tests(_ name: String, _ dependencies: [Target.Dependency], exclude: [String] = []) -> Target {
-    .testTarget(name: name, dependencies: dependencies, exclude: exclude, swiftSettings: settings)
+    .testTarget(name: name, dependencies: dependencies + ["Repository"], exclude: exclude, swiftSettings: settings)
+}
+
+/// The targets of one layer. Each is in a subfolder of its name.
+func folder(_ path: String, _ targets: [Target]) -> [Target] {
+    for target in targets { target.path = "\(path)/\(target.name)" }
+    return targets
 }
 
 /// A product for servers and commands. The client library does not need its package.
@@ -45,59 +51,21 @@ let cryptoExtras = tls("CryptoExtras", "swift-crypto")
 let httpClient = tls("AsyncHTTPClient", "async-http-client")
 let hummingbird = server("HummingbirdCore", "hummingbird")
 
-let package = Package(
-    name: "starling",
-    products: [
-        .executable(name: "starling", targets: ["starling"]),
-        .library(name: "StarlingClient", targets: ["StarlingClient"]),
-    ],
-    traits: [
-        .trait(
-            name: "Server",
-            description:
-                "Servers and commands. Without it there is the library StarlingClient, which needs one other package."),
-        .trait(
-            name: "TLS",
-            description:
-                "Certificates: servers that speak over HTTP, and pages by https. Most of the time of a first build.",
-            enabledTraits: ["Server"]),
-        .default(enabledTraits: ["TLS"]),
-    ],
-    dependencies: [
-        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
-        .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
-        .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
-        .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
-        .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
-        .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
-        .package(url: "https://github.com/apple/swift-certificates", from: "1.21.1"),
-        .package(url: "https://github.com/apple/swift-asn1", from: "1.7.4"),
-        .package(url: "https://github.com/swift-server/async-http-client", from: "1.37.0"),
-        .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
-        // Hummingbird's own vocabulary, named because we use it directly.
-        .package(url: "https://github.com/apple/swift-http-types", from: "1.0.0"),
-        .package(url: "https://github.com/apple/swift-nio-extras", from: "1.0.0"),
-        .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.0.0"),
-        .package(url: "https://github.com/hummingbird-project/swift-mustache", from: "2.1.1"),
-        .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
-    ],
-    targets: [
+let base = folder(
+    "Sources/Base",
+    [
         .systemLibrary(name: "CZeroMQ", pkgConfig: "libzmq", providers: [.apt(["libzmq3-dev"])]),
         .systemLibrary(name: "CMemory"),
         .systemLibrary(name: "CEditLine", pkgConfig: "libedit", providers: [.apt(["libedit-dev"])]),
         .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
         .systemLibrary(name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
-        .target(
-            name: "WebResources",
-            exclude: ["Assets", "Languages", "Templates", "common-passwords.txt", "openapi.json", "sample-posts.json"]),
         .target(name: "CChecksum"),
         .target(name: "CProcessID"),
         .target(name: "CSandbox"),
         .target(name: "CVips", linkerSettings: [.linkedLibrary("dl")]),
         .target(name: "CVersion"),
         .target(name: "CRE2", linkerSettings: [.linkedLibrary("re2")]),
-
         module("ByteCoding", ["CChecksum"]),
         module("InputFiles", []),
         module("Localization", []),
@@ -112,6 +80,12 @@ let package = Package(
                 tls("SwiftASN1", "swift-asn1"),
                 tls("Crypto", "swift-crypto"),
             ]),
+        module("OutgoingHTTP", ["InputFiles", nioCore, nioHTTP1, nioSSL, httpClient]),
+    ])
+
+let engine = folder(
+    "Sources/Engine",
+    [
         module("Raft", ["ByteCoding", deque]),
         module("TupleSpace", ["ByteCoding", "CRE2", deque]),
         module("TupleJSON", ["ByteCoding", "TupleSpace"]),
@@ -119,12 +93,6 @@ let package = Package(
         module("WriteAheadLog", ["ByteCoding", "Raft"]),
         module("Replica", ["CVersion", "ByteCoding", "Raft", "TupleSpace", deque]),
         module("Blobs", ["ByteCoding", "Sodium", "Raft", "WriteAheadLog", deque]),
-        module("Pictures", ["CSandbox", "CVips", "InputFiles", "Zlib"]),
-        module("ReferenceModel", ["ByteCoding", "TupleSpace"]),
-        module(
-            "Simulation",
-            ["ByteCoding", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "ReferenceModel", deque]),
-        module("Lab", ["ByteCoding", "Raft", "TupleSpace", "Replica", "Simulation"]),
         module("Queues", ["TupleSpace"]),
         module(
             "StarlingClient", ["ByteCoding", "InputFiles", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues"]),
@@ -147,8 +115,16 @@ let package = Package(
                 "CProcessID", "ByteCoding", "InputFiles", "Sodium", "ZeroMQ", "Certificates", "Raft", "TupleSpace",
                 "WriteAheadLog", "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport", "Blobs",
             ]),
-        module("OutgoingHTTP", ["InputFiles", nioCore, nioHTTP1, nioSSL, httpClient]),
         module("ObjectStorage", ["InputFiles", "Sodium", "WriteAheadLog", "Blobs", "OutgoingHTTP"]),
+    ])
+
+let social = folder(
+    "Sources/Social",
+    [
+        .target(
+            name: "WebResources",
+            exclude: ["Assets", "Languages", "Templates", "common-passwords.txt", "openapi.json", "sample-posts.json"]),
+        module("Pictures", ["CSandbox", "CVips", "InputFiles", "Zlib"]),
         module("WebPush", ["OutgoingHTTP", crypto]),
         module("Federation", ["Sodium", "TupleSpace", "TupleJSON", cryptoExtras]),
         module(
@@ -163,6 +139,11 @@ let package = Package(
                 "InputFiles", "Localization", "Zlib", "Blobs", "Pictures", "TupleSpace", "TupleJSON", "Federation",
                 "Microblog",
             ]),
+    ])
+
+let web = folder(
+    "Sources/Web",
+    [
         module(
             "HTTPServer",
             [
@@ -227,69 +208,64 @@ let package = Package(
                 "OutgoingHTTP", "Federation", "FederationHTTP", "Zlib",
                 "LegacyClients", hummingbird, logging, httpTypes,
             ]),
-        program(
-            "starling",
-            [
-                "CVersion", "CEditLine", "CMemory", "ByteCoding", "InputFiles", "Localization", "Sodium", "ZeroMQ",
-                "Raft",
-                "TupleSpace",
-                "ClientProtocol",
-                "WriteAheadLog",
-                "Replica",
-                "Simulation",
-                "Lab", "Queues", "StarlingClient", "ClusterStatus", "PeerTransport", "Cluster",
-                "Certificates", "TupleJSON", "Federation", "Microblog", "AccountArchives", "HTTPServer", "TupleAPI",
-                "LegacyClients", "Gateways",
-                "Blobs", "Pictures", "ObjectStorage", "OutgoingHTTP",
-                argumentParser,
-                logging,
-                nioCore, nioPosix,
-                nioHTTP1,
-                tls("NIOSSL", "swift-nio-ssl"),
-                server("Yams", "Yams"),
-            ], path: "Sources/StarlingCommand"),
+    ])
 
-        program("tuplespace-benchmark", ["TupleSpace", "ByteCoding"], path: "Sources/TupleSpaceBenchmark"),
-
-        program(
-            "chaos-clients",
-            [
-                "ByteCoding", "ZeroMQ", "TupleSpace", "Simulation", "StarlingClient",
-                argumentParser,
-            ], path: "Chaos/Clients"),
-
-        program("first-steps", ["StarlingClient"], path: "Examples/first-steps"),
-        module("Recipes", ["StarlingClient", "TupleSpace"], path: "Examples/recipes/Recipes"),
-        program(
-            "recipes",
-            [
-                "Recipes", "StarlingClient", "TupleSpace",
-                argumentParser,
-            ], path: "Examples/recipes/Command"),
-
-        program("client-player", ["StarlingClient", "TupleSpace", "TupleJSON"], path: "Tests/Clients/swift"),
-        module("TupleStoreConformance", ["TupleSpace"], path: "Tests/TupleStoreConformance"),
-        module("TestPlan", [], path: "Tests/TestPlan"),
+let verification = folder(
+    "Sources/Verification",
+    [
+        module("ReferenceModel", ["ByteCoding", "TupleSpace"]),
         module(
-            "TestReceiver",
-            [
-                nioCore, nioPosix, nioHTTP1, nioSSL, crypto, tls("X509", "swift-certificates"),
-                tls("SwiftASN1", "swift-asn1"),
-            ], path: "Tests/TestReceiver"),
-        tests("RaftTests", ["Raft", "ByteCoding"], exclude: ["Scripts"]),
+            "Simulation",
+            ["ByteCoding", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "ReferenceModel", deque]),
+        module("Lab", ["ByteCoding", "Raft", "TupleSpace", "Replica", "Simulation"]),
+    ])
+
+let programs: [Target] = [
+    program(
+        "starling",
+        [
+            "CVersion", "CEditLine", "CMemory", "ByteCoding", "InputFiles", "Localization", "Sodium", "ZeroMQ",
+            "Raft",
+            "TupleSpace",
+            "ClientProtocol",
+            "WriteAheadLog",
+            "Replica",
+            "Simulation",
+            "Lab", "Queues", "StarlingClient", "ClusterStatus", "PeerTransport", "Cluster",
+            "Certificates", "TupleJSON", "Federation", "Microblog", "AccountArchives", "HTTPServer", "TupleAPI",
+            "LegacyClients", "Gateways",
+            "Blobs", "Pictures", "ObjectStorage", "OutgoingHTTP",
+            argumentParser,
+            logging,
+            nioCore, nioPosix,
+            nioHTTP1,
+            tls("NIOSSL", "swift-nio-ssl"),
+            server("Yams", "Yams"),
+        ], path: "Sources/Command"),
+    program("tuplespace-benchmark", ["TupleSpace", "ByteCoding"], path: "Sources/Verification/TupleSpaceBenchmark"),
+    program(
+        "chaos-clients",
+        [
+            "ByteCoding", "ZeroMQ", "TupleSpace", "Simulation", "StarlingClient",
+            argumentParser,
+        ], path: "Chaos/Clients"),
+    program("first-steps", ["StarlingClient"], path: "Examples/first-steps"),
+    module("Recipes", ["StarlingClient", "TupleSpace"], path: "Examples/recipes/Recipes"),
+    program(
+        "recipes",
+        [
+            "Recipes", "StarlingClient", "TupleSpace",
+            argumentParser,
+        ], path: "Examples/recipes/Command"),
+]
+
+let baseTests = folder(
+    "Tests/Base",
+    [
         tests("InputFilesTests", ["InputFiles"]),
         tests("SodiumTests", ["Sodium"]),
         tests("ZeroMQTests", ["ZeroMQ"]),
         tests("ZlibTests", ["Zlib"]),
-        tests(
-            "TupleSpaceTests",
-            ["TestPlan", "TupleSpace", "ByteCoding", "CMemory", "CRE2", "TupleStoreConformance", "ReferenceModel"]),
-        tests("TupleJSONTests", ["TupleJSON", "TupleSpace", "ByteCoding"]),
-        tests("ClientProtocolTests", ["ClientProtocol", "TupleSpace", "ByteCoding"]),
-        tests("WriteAheadLogTests", ["WriteAheadLog", "Simulation", "Raft", "ByteCoding"]),
-        tests("ReplicaTests", ["Replica", "Raft", "TupleSpace", "ByteCoding"]),
-        tests("SimulationTests", ["Simulation", "Replica", "Raft", "TupleSpace", "WriteAheadLog", "ByteCoding"]),
-        tests("LabTests", ["Lab", "Raft", "Simulation"]),
         tests(
             "CertificatesTests",
             [
@@ -298,6 +274,23 @@ let package = Package(
                 tls("SwiftASN1", "swift-asn1"),
                 tls("Crypto", "swift-crypto"),
             ]),
+        tests(
+            "OutgoingHTTPTests",
+            ["TestReceiver", "OutgoingHTTP", "ObjectStorage", "WebPush", "Blobs", "Certificates", "ZeroMQ", crypto],
+            exclude: ["object_store.py"]),
+    ])
+
+let engineTests = folder(
+    "Tests/Engine",
+    [
+        tests("RaftTests", ["Raft", "ByteCoding"], exclude: ["Scripts"]),
+        tests(
+            "TupleSpaceTests",
+            ["TestPlan", "TupleSpace", "ByteCoding", "CMemory", "CRE2", "TupleStoreConformance", "ReferenceModel"]),
+        tests("TupleJSONTests", ["TupleJSON", "TupleSpace", "ByteCoding"]),
+        tests("ClientProtocolTests", ["ClientProtocol", "TupleSpace", "ByteCoding"]),
+        tests("WriteAheadLogTests", ["WriteAheadLog", "Simulation", "Raft", "ByteCoding"]),
+        tests("ReplicaTests", ["Replica", "Raft", "TupleSpace", "ByteCoding"]),
         tests(
             "PeerTransportTests",
             [
@@ -320,15 +313,14 @@ let package = Package(
                 "WriteAheadLog", "Raft", "ByteCoding", "Sodium", "Blobs",
             ]),
         tests("BlobsTests", ["Blobs", "Raft", "WriteAheadLog", "Simulation", "ByteCoding", "Sodium"]),
-        program("picture-trial", ["Pictures"], path: "Tests/PictureTrial"),
-        .executableTarget(name: "service-filter", path: "Tests/ServiceFilter"),
+    ])
+
+let socialTests = folder(
+    "Tests/Social",
+    [
         tests(
             "PicturesTests", ["picture-trial", "service-filter", "Pictures", "InputFiles", "ByteCoding", "Zlib"],
             exclude: ["Samples"]),
-        tests(
-            "OutgoingHTTPTests",
-            ["TestReceiver", "OutgoingHTTP", "ObjectStorage", "WebPush", "Blobs", "Certificates", "ZeroMQ", crypto],
-            exclude: ["object_store.py"]),
         tests(
             "MicroblogTests",
             [
@@ -338,6 +330,11 @@ let package = Package(
         tests(
             "FederationTests",
             ["Federation", "Simulation", "Replica", "Raft", "TupleSpace", "TupleJSON", "Sodium", "ByteCoding"]),
+    ])
+
+let webTests = folder(
+    "Tests/Web",
+    [
         tests(
             "GatewaysTests",
             [
@@ -349,24 +346,14 @@ let package = Package(
                 "TupleSpace", "TupleJSON", "Sodium", "ZeroMQ", "Zlib", logging,
                 httpTypes,
                 nioCore, nioPosix, server("NIOEmbedded", "swift-nio"), server("NIOHTTPTypes", "swift-nio-extras"),
-            ], exclude: ["LegacyClients/calls.py"]),
-        tests(
-            "CommandTests",
-            [
-                "TestPlan", "TestReceiver", "starling", "Certificates", "InputFiles", "ClusterStatus", "Cluster",
-                "TupleJSON", "Blobs", "Microblog", "WriteAheadLog",
-                "HTTPServer", "Gateways", "Raft", "TupleSpace", logging,
-                argumentParser,
-            ],
-            exclude: [
-                "Adaptor/conversation.py", "Adaptor/first_design.py", "Adaptor/last_version.py",
-                "Microblog/conversation.py", "Microblog/mastodon_arrangements.py", "Microblog/mastodon_daily.py",
-                "Microblog/mastodon_functions.py", "Microblog/mastodon_py.py", "Microblog/people.py",
-                "Microblog/streams.py", "Microblog/support.py", "Microblog/toot_cli.py", "Browser/journey.py",
-                "Browser/browsing.py", "Browser/outages.py", "Browser/people.py", "Federation/peer.py",
-                "Federation/being_followed.py",
-                "Federation/following.py", "Federation/moving.py",
-            ]),
+            ], exclude: ["LegacyClients/calls.py"])
+    ])
+
+let verificationTests = folder(
+    "Tests/Verification",
+    [
+        tests("SimulationTests", ["Simulation", "Replica", "Raft", "TupleSpace", "WriteAheadLog", "ByteCoding"]),
+        tests("LabTests", ["Lab", "Raft", "Simulation"]),
         tests("ChaosTests", ["chaos-clients"]),
         tests(
             "FuzzingTests",
@@ -377,7 +364,80 @@ let package = Package(
                 "HTTPServer", "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "Gateways",
                 nioCore,
             ]),
+    ])
+
+let otherTests: [Target] = [
+    program("client-player", ["StarlingClient", "TupleSpace", "TupleJSON"], path: "Tests/Clients/swift"),
+    module("TupleStoreConformance", ["TupleSpace"], path: "Tests/Support/TupleStoreConformance"),
+    module("Repository", [], path: "Tests/Support/Repository"),
+    module("TestPlan", [], path: "Tests/Support/TestPlan"),
+    module(
+        "TestReceiver",
+        [
+            nioCore, nioPosix, nioHTTP1, nioSSL, crypto, tls("X509", "swift-certificates"),
+            tls("SwiftASN1", "swift-asn1"),
+        ], path: "Tests/Support/TestReceiver"),
+    program("picture-trial", ["Pictures"], path: "Tests/Support/PictureTrial"),
+    .executableTarget(name: "service-filter", path: "Tests/Support/ServiceFilter"),
+    tests(
+        "CommandTests",
+        [
+            "TestPlan", "TestReceiver", "starling", "Certificates", "InputFiles", "ClusterStatus", "Cluster",
+            "TupleJSON", "Blobs", "Microblog", "WriteAheadLog",
+            "HTTPServer", "Gateways", "Raft", "TupleSpace", logging,
+            argumentParser,
+        ],
+        exclude: [
+            "Adaptor/conversation.py", "Adaptor/first_design.py", "Adaptor/last_version.py",
+            "Microblog/conversation.py", "Microblog/mastodon_arrangements.py", "Microblog/mastodon_daily.py",
+            "Microblog/mastodon_functions.py", "Microblog/mastodon_py.py", "Microblog/people.py",
+            "Microblog/streams.py", "Microblog/support.py", "Microblog/toot_cli.py", "Browser/journey.py",
+            "Browser/browsing.py", "Browser/outages.py", "Browser/people.py", "Federation/peer.py",
+            "Federation/being_followed.py",
+            "Federation/following.py", "Federation/moving.py",
+        ]),
+]
+
+let package = Package(
+    name: "starling",
+    products: [
+        .executable(name: "starling", targets: ["starling"]),
+        .library(name: "StarlingClient", targets: ["StarlingClient"]),
     ],
+    traits: [
+        .trait(
+            name: "Server",
+            description:
+                "Servers and commands. Without it there is the library StarlingClient, which needs one other package."),
+        .trait(
+            name: "TLS",
+            description:
+                "Certificates: servers that speak over HTTP, and pages by https. Most of the time of a first build.",
+            enabledTraits: ["Server"]),
+        .default(enabledTraits: ["TLS"]),
+    ],
+    dependencies: [
+        .package(url: "https://github.com/apple/swift-argument-parser", from: "1.8.2"),
+        .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
+        .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
+        .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
+        .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
+        .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
+        .package(url: "https://github.com/apple/swift-certificates", from: "1.21.1"),
+        .package(url: "https://github.com/apple/swift-asn1", from: "1.7.4"),
+        .package(url: "https://github.com/swift-server/async-http-client", from: "1.37.0"),
+        .package(url: "https://github.com/hummingbird-project/hummingbird", from: "2.28.1", traits: []),
+        // Hummingbird's own vocabulary, named because we use it directly.
+        .package(url: "https://github.com/apple/swift-http-types", from: "1.0.0"),
+        .package(url: "https://github.com/apple/swift-nio-extras", from: "1.0.0"),
+        .package(url: "https://github.com/swift-server/swift-service-lifecycle", from: "2.0.0"),
+        .package(url: "https://github.com/hummingbird-project/swift-mustache", from: "2.1.1"),
+        .package(url: "https://github.com/jpsim/Yams", from: "6.2.2"),
+    ],
+    targets: [
+        base, engine, social, web, verification, programs, baseTests, engineTests, socialTests, webTests,
+        verificationTests, otherTests,
+    ].flatMap { $0 },
     cxxLanguageStandard: .cxx17
 )
 

@@ -2,6 +2,7 @@
 // The fuzzers: a package of its own, because everything in it is compiled for libFuzzer and AddressSanitizer. script/fuzz
 // builds and runs it. It compiles the modules that read foreign bytes, from the same sources as the project, and no others:
 // of the gateways only the files that parse, so that no HTTP server has to be built.
+import Foundation
 import PackageDescription
 
 let settings: [SwiftSetting] = [
@@ -15,11 +16,17 @@ let settings: [SwiftSetting] = [
     .unsafeFlags(["-sanitize=fuzzer,address", "-assert-config", "Debug", "-enable-testing"]),
 ]
 
+/// The module's folder, in whichever layer has it.
+func folder(of module: String) -> String {
+    let folders = ["Base", "Engine", "Social", "Web", "Verification"].map { "Sources/\($0)/\(module)" }
+    return folders.first { FileManager.default.fileExists(atPath: "\(Context.packageDirectory)/\($0)") } ?? module
+}
+
 func module(
     _ name: String, _ dependencies: [Target.Dependency], exclude: [String] = [], sources: [String]? = nil
 ) -> Target {
     .target(
-        name: name, dependencies: dependencies, path: "Sources/\(name)", exclude: exclude, sources: sources,
+        name: name, dependencies: dependencies, path: folder(of: name), exclude: exclude, sources: sources,
         swiftSettings: settings)
 }
 
@@ -38,20 +45,20 @@ let package = Package(
     ],
     targets: [
         .systemLibrary(
-            name: "CZeroMQ", path: "Sources/CZeroMQ", pkgConfig: "libzmq", providers: [.apt(["libzmq3-dev"])]),
+            name: "CZeroMQ", path: "Sources/Base/CZeroMQ", pkgConfig: "libzmq", providers: [.apt(["libzmq3-dev"])]),
         .systemLibrary(
-            name: "CSodium", path: "Sources/CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
+            name: "CSodium", path: "Sources/Base/CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
         .systemLibrary(
-            name: "CSQLite", path: "Sources/CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
+            name: "CSQLite", path: "Sources/Base/CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         .systemLibrary(
-            name: "CZlib", path: "Sources/CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
-        .target(name: "CChecksum", path: "Sources/CChecksum"),
-        .target(name: "CSandbox", path: "Sources/CSandbox"),
-        .target(name: "CVersion", path: "Sources/CVersion"),
-        .target(name: "CVips", path: "Sources/CVips", linkerSettings: [.linkedLibrary("dl")]),
-        .target(name: "CRE2", path: "Sources/CRE2", linkerSettings: [.linkedLibrary("re2")]),
+            name: "CZlib", path: "Sources/Base/CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
+        .target(name: "CChecksum", path: "Sources/Base/CChecksum"),
+        .target(name: "CSandbox", path: "Sources/Base/CSandbox"),
+        .target(name: "CVersion", path: "Sources/Base/CVersion"),
+        .target(name: "CVips", path: "Sources/Base/CVips", linkerSettings: [.linkedLibrary("dl")]),
+        .target(name: "CRE2", path: "Sources/Base/CRE2", linkerSettings: [.linkedLibrary("re2")]),
         .target(
-            name: "WebResources", path: "Sources/WebResources",
+            name: "WebResources", path: "Sources/Social/WebResources",
             exclude: ["Assets", "Languages", "Templates", "common-passwords.txt", "openapi.json"]),
         module("ByteCoding", ["CChecksum"]),
         module("InputFiles", []),

@@ -11,7 +11,7 @@ PLACES = {
     "docs": "",
     "Examples": "Examples",
     "Clients": "Clients",
-    "Sources/StarlingClient/StarlingClient.docc": "swift",
+    "Sources/Engine/StarlingClient/StarlingClient.docc": "swift",
     "CHANGELOG.md": "CHANGELOG.md",
     "LICENSE": "copyright",
 }

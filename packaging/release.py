@@ -15,7 +15,7 @@ import container
 import debian_package
 from contents import Program, output
 
-HEADER, API, CHANGES = Path("Sources/CVersion/include/CVersion.h"), Path("Sources/WebResources/openapi.json"), Path("CHANGELOG.md")
+HEADER, API, CHANGES = Path("Sources/Base/CVersion/include/CVersion.h"), Path("Sources/Social/WebResources/openapi.json"), Path("CHANGELOG.md")
 NUMBER = re.compile(r"(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)")
 BUILD = "swift build -c release --product starling"
 

@@ -1,5 +1,5 @@
 # Writes a tuple and takes it again, over and over, in a tuplespace of Ruby's Rinda that holds others already; prints one JSON object.
-# The tuples are those of Sources/TupleSpaceBenchmark, in this process: no DRb.
+# The tuples are those of Sources/Verification/TupleSpaceBenchmark, in this process: no DRb.
 #
 #     ruby pairs.rb RESIDENT PAIRS
 require "json"

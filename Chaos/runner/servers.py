@@ -59,7 +59,7 @@ class Servers:
         self.wrong_clock = self.path("wrong_clock.so")
 
     def prepare(self) -> None:
-        source = Path(__file__).parents[2] / "Tests/WrongClock/wrong_clock.c"
+        source = Path(__file__).parents[2] / "Tests/Support/WrongClock/wrong_clock.c"
         run("clang", "-shared", "-fPIC", "-o", self.wrong_clock, source)
         plan = ",".join(f"{name}={self.network.address(name)}:7440" for name in self.names)
         run(self.program, "cluster", "plan", "--servers", plan, "--out", self.path("plan"))

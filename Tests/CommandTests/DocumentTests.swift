@@ -1,4 +1,5 @@
 import Foundation
+import Repository
 import Testing
 
 /// What documents say about tests, held against the tests.

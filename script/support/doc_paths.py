@@ -33,9 +33,9 @@ def problems(texts: dict[Path, str]) -> Iterator[str]:
         else:
             dead = {path for path in PAGE.findall(text) if not is_there(path)}
         yield from (f"{file}: there is no {path}" for path in sorted(dead))
-    modules = {file.parts[1] for file in texts if file.parts[0] == "Sources"}
+    modules = {file.parts[1 if file.parts[1] == "Command" else 2] for file in texts if file.parts[0] == "Sources"}
     named = set(re.findall(r"\w+", texts[Path("ARCHITECTURE.md")]))
-    yield from (f"ARCHITECTURE.md: says nothing of Sources/{module}" for module in sorted(modules - named))
+    yield from (f"ARCHITECTURE.md: says nothing of the module {module}" for module in sorted(modules - named))
 
 
 def main() -> int:

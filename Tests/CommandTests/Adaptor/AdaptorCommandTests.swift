@@ -1,4 +1,5 @@
 import Foundation
+import Repository
 import Testing
 
 /// `starling adaptor` with real servers and Python's own `xmlrpc.client`.
@@ -80,7 +81,7 @@ import Testing
             }
             let urls = ports.map { "http://127.0.0.1:\($0)" }
 
-            let calls = Repository.url("Tests/GatewaysTests/LegacyClients/calls.py")
+            let calls = Repository.url("Tests/Web/GatewaysTests/LegacyClients/calls.py")
             let every = try python(calls, [urls[0]], in: cluster.directory)
             #expect(try await every.end() == 0, "\(every.said)")
 

@@ -20,7 +20,7 @@ from playwright.sync_api import expect, sync_playwright
 from browsing import PASSWORD, app_of, bitmap, check_access, invite, is_signed_in, launch, open_menu, post, say, set_up, sign_in
 
 SECRET, HERE, FOLDER = sys.argv[1], sys.argv[2], Path(sys.argv[3])
-RESOURCES = Path(__file__).parents[3] / "Sources/WebResources"
+RESOURCES = Path(__file__).parents[3] / "Sources/Social/WebResources"
 # A first visit takes at most so many bytes, whatever the browser loads.
 FIRST_VISIT = 40_000
 SCREENS = {"phone": {"width": 390, "height": 844}, "desktop": {"width": 1280, "height": 860}}

@@ -1,4 +1,5 @@
 import Foundation
+import Repository
 import Testing
 
 /// Examples/python, written from docs/formats alone, with real servers.

@@ -1,5 +1,6 @@
 #if TLS
 import Foundation
+import Repository
 import Testing
 
 /// Three real servers that federate as https://blog.example, and one of somebody else.

@@ -1,4 +1,5 @@
 import Foundation
+import Repository
 import Testing
 
 /// What stands in no page, and still decides what somebody else learns or does there.
@@ -41,7 +42,7 @@ struct PagePortTests {
                 cluster, "--data-urlencode", "name=alice", "--data-urlencode", "password=\(password)",
                 page + "/api/starling/keys")
             let token = try #require(key.output.firstMatch(of: #/"token":"([^"]+)"/#)?.1, "\(key)")
-            let photo = Repository.url("Tests/PicturesTests/Samples/photo.jpg").path
+            let photo = Repository.url("Tests/Social/PicturesTests/Samples/photo.jpg").path
             let sent = try await curl(
                 cluster, "-H", "Authorization: Bearer \(token)", "-F", "file=@\(photo)", page + "/api/v2/media")
             // Turned upright by a process of its own.

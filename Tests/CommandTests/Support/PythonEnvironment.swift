@@ -1,4 +1,5 @@
 import Foundation
+import Repository
 import Testing
 
 /// Programs from PyPI that `script/bootstrap test` installs, a version each in an environment of its own.

@@ -1,4 +1,5 @@
 import Foundation
+import Repository
 import Testing
 
 /// The recipes of docs/administration/proxies-and-tls.md, as they stand there but for places and certificates, with the real proxies.

@@ -1,7 +1,8 @@
 import Foundation
+import Repository
 import Testing
 
-/// A wall clock that is wrong for some programs. It can be set while they run: see `Tests/WrongClock`.
+/// A wall clock that is wrong for some programs. It can be set while they run: see `Tests/Support/WrongClock`.
 struct WrongClock {
     /// What a program needs in its environment to have this clock.
     let environment: [String: String]
@@ -10,7 +11,7 @@ struct WrongClock {
     /// - seconds: how far the clock is ahead of the machine's.
     init(ahead seconds: Int, in directory: TemporaryDirectory) async throws {
         path = "\(directory.path)/clock-\(UUID().uuidString)"
-        let (source, library) = (Repository.url("Tests/WrongClock/wrong_clock.c").path, "\(path).so")
+        let (source, library) = (Repository.url("Tests/Support/WrongClock/wrong_clock.c").path, "\(path).so")
         let compiled = try await Program.run(
             at: "/usr/bin/env", ["clang", "-shared", "-fPIC", "-o", library, source], in: directory)
         try #require(compiled.code == 0, "\(compiled.errors)")

@@ -1,4 +1,5 @@
 import Foundation
+import Repository
 import Microblog
 import Testing
 import TupleJSON
@@ -58,7 +59,7 @@ struct HarmlessTextTests {
 
     @Test("passes one place: no command writes to a terminal by itself")
     func onePlace() throws {
-        let root = Repository.url("Sources/StarlingCommand")
+        let root = Repository.url("Sources/Command")
         let files = FileManager.default.enumerator(at: root, includingPropertiesForKeys: nil)
         var count = 0
         // `print` does not compile there. What `process.standardOutput` is set to is written by another program.

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import Repository
 import Testing
 
 @testable import starling

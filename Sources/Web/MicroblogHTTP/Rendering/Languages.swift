@@ -1,0 +1,62 @@
+import HTTPServer
+import Localization
+import TupleJSON
+
+/// The languages of texts for people. Each has a file in `Sources/Social/WebResources/Languages`, which maps the English texts to their translations.
+package enum Languages {
+    package static let english = language("en", "English", separator: ",", PluralForm.single)
+    package static let all = [
+        english,
+        language("de", "Deutsch", separator: ".", PluralForm.single),
+        language("es", "Español", separator: ".", PluralForm.single),
+        language("fr", "Français", separator: "\u{202f}", PluralForm.french),
+        language("ar", "العربية", isRightToLeft: true, separator: ",", PluralForm.arabic),
+        language("ja", "日本語", separator: ",", PluralForm.none),
+    ]
+
+    package static func named(_ code: some StringProtocol) -> Language? { all.first { $0.code == code } }
+
+    /// The best language for the `Accept-Language` header of a browser or an app, such as `de-AT, en;q=0.7`.
+    package static func best(for wishes: String) -> Language {
+        let wanted = wishes.split(separator: ",").prefix(20).map { wish -> (code: String, weight: Double) in
+            let parts = wish.split(separator: ";").map { $0.filter { $0 != " " } }
+            let weight = parts.dropFirst().first { $0.hasPrefix("q=") }.flatMap { Double($0.dropFirst(2)) }
+            return ((parts.first ?? "").prefix { $0 != "-" }.lowercased(), weight ?? 1)
+        }
+        // The first of several languages with the same weight wins. The offsets are needed, because `sorted` may change their order.
+        let byWeight = wanted.enumerated().sorted { ($1.element.weight, $0.offset) < ($0.element.weight, $1.offset) }
+        return byWeight.lazy.compactMap { $0.element.weight > 0 ? named($0.element.code) : nil }.first ?? english
+    }
+
+    private static func language(
+        _ code: String, _ name: String, isRightToLeft: Bool = false, separator: String,
+        _ plural: @escaping @Sendable (Int) -> PluralForm
+    ) -> Language {
+        Language(
+            code: code, name: name, isRightToLeft: isRightToLeft, separator: separator, plural: plural,
+            texts: texts(code))
+    }
+
+    /// Reads an object that has a text for each English one, or an object with a text for each plural form.
+    package static func texts(_ code: String) -> [String: Language.Forms] {
+        guard case .object(let members)? = try? JSONParser.parse(Resource.bytes("\(code).json")) else {
+            preconditionFailure("\(code).json is no JSON object")
+        }
+        return Dictionary(
+            members.map { member in
+                switch member.value {
+                case .string(let text): return (member.name, [.other: text])
+                case .object(let forms):
+                    let pairs = forms.compactMap { form -> (PluralForm, String)? in
+                        guard let kind = PluralForm(rawValue: form.name), case .string(let text) = form.value else {
+                            return nil
+                        }
+                        return (kind, text)
+                    }
+                    return (member.name, Dictionary(pairs) { first, _ in first })
+                default: return (member.name, [:])
+                }
+            }
+        ) { first, _ in first }
+    }
+}

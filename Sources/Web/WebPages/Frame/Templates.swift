@@ -1,0 +1,93 @@
+import HTTPServer
+import MicroblogHTTP
+import Localization
+import Mustache
+import Synchronization
+import TupleJSON
+
+/// The templates of `Sources/Social/WebResources/Templates`, compiled for each language when it is first needed. Texts such as `[[Reply]]` are translated,
+/// and constants such as `[[@name]]` are filled in.
+final class Templates: Sendable {
+    static let shared = Templates()
+    private let libraries = Mutex<[String: MustacheLibrary]>([:])
+
+    /// The library's own way of escaping misses a quotation mark that carries an accent.
+    private struct PageText: MustacheContentType {
+        func escapeText(_ text: String) -> String { MessageHTML.escape(text) }
+    }
+
+    private init() { MustacheContentTypes.register(PageText(), named: "PAGE") }
+
+    /// Returns an empty page if the template is missing. Any test would notice that.
+    func render(_ view: some Sendable, _ name: String, in language: Language) -> String {
+        library(language).render(TemplateContext(view), withTemplate: name) ?? ""
+    }
+
+    private func library(_ language: Language) -> MustacheLibrary {
+        libraries.withLock { libraries in
+            if let known = libraries[language.code] { return known }
+            var library = MustacheLibrary()
+            for name in Resource.templates {
+                let text = Self.fill(String(decoding: Resource.bytes("\(name).mustache"), as: UTF8.self), in: language)
+                do {
+                    try library.register("{{% CONTENT_TYPE: PAGE}}\(text)", named: name)
+                } catch {
+                    preconditionFailure("\(name).mustache in \(language.code): \(error)")
+                }
+            }
+            libraries[language.code] = library
+            return library
+        }
+    }
+
+    static func fill(_ template: String, in language: Language) -> String {
+        let parts = template.split(separator: "[[", omittingEmptySubsequences: false)
+        return String(parts[0])
+            + parts.dropFirst().map { part -> String in
+                let halves = part.split(separator: "]]", maxSplits: 1, omittingEmptySubsequences: false)
+                let (name, rest) = (String(halves[0]), halves.count > 1 ? String(halves[1]) : "")
+                guard name.hasPrefix("@") else {
+                    return MessageHTML.escape(language(Phrase(stringLiteral: name))) + rest
+                }
+                return constant(String(name.dropFirst()), in: language) + rest
+            }.joined()
+    }
+
+    private static func constant(_ name: String, in language: Language) -> String {
+        switch name {
+        case "language": language.code
+        case "direction": language.isRightToLeft ? "rtl" : "ltr"
+        case "languages":
+            Languages.all.map { other in
+                "<option value=\"\(other.code)\" lang=\"\(other.code)\"\(other.code == language.code ? " selected" : "")>\(other.name)</option>"
+            }.joined()
+        case "style": Asset.style
+        case "script": Asset.script.url
+        case "script texts": MessageHTML.escape(ScriptTexts.json(in: language))
+        case "icons": Asset.symbols
+        case "icon": Asset.bird.url
+        case "phone icon": Asset.icon.url
+        case "manifest": "/manifest.webmanifest"
+        case "bird": Asset.inlineBird
+        default: preconditionFailure("no template has [[@\(name)]]")
+        }
+    }
+}
+
+/// The texts for the page's script. It asks for them with `say("New posts")`, and finds them on the page.
+enum ScriptTexts {
+    private static let keys: Set<String> = {
+        let script = String(decoding: Asset.script.bytes, as: UTF8.self)
+        return Set(script.split(separator: "say(\"").dropFirst().map { String($0.prefix { $0 != "\"" }) })
+    }()
+
+    static func json(in language: Language) -> String {
+        let texts = Languages.texts(language.code).filter { keys.contains($0.key) }
+        return JSON.object(
+            texts.sorted { $0.key < $1.key }.map { text in
+                let forms = text.value.sorted { $0.key.rawValue < $1.key.rawValue }
+                return .init(text.key, .object(forms.map { .init($0.key.rawValue, .string($0.value)) }))
+            }
+        ).text
+    }
+}
