@@ -58,7 +58,7 @@ final class JobQueue: Sendable {
                 case 0: continue
                 case 1: _ = try await client.release(job.reservation)
                 case 2, 3:
-                    guard try await client.extend(job.reservation, milliseconds: 6_000).isThere else { continue }
+                    guard try await client.extend(job.reservation, milliseconds: 6_000).isPresent else { continue }
                     await complete(number, job.reservation, client)
                 default: await complete(number, job.reservation, client)
                 }
@@ -72,8 +72,8 @@ final class JobQueue: Sendable {
     /// The job is done when its completion is.
     private func complete(_ number: Int, _ reservation: ReservationID, _ client: StarlingClient) async {
         do throws(Failure) {
-            let isThere = try await client.complete(reservation).isThere
-            if isThere { ledger.withLock { $0.done[number, default: 0] += 1 } }
+            let isPresent = try await client.complete(reservation).isPresent
+            if isPresent { ledger.withLock { $0.done[number, default: 0] += 1 } }
         } catch {
             if error.code == .outcomeUnknown { _ = ledger.withLock { $0.uncertain.insert(number) } }
         }

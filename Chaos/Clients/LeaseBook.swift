@@ -35,11 +35,11 @@ final class LeaseBook: Sendable {
             lease = UInt64.random(in: 300...2_000)
             let renewed = ContinuousClock.now + .milliseconds(Int64(lease))
             let renews = Bool.random()
-            let isThere =
+            let isPresent =
                 renews
-                ? try await client.renew(id, in: Self.space, lease: .milliseconds(lease)).isThere
+                ? try await client.renew(id, in: Self.space, lease: .milliseconds(lease)).isPresent
                 : try await client.read(template, from: Self.space).tuple != nil
-            if !isThere {
+            if !isPresent {
                 if ContinuousClock.now < least {
                     let left = least - ContinuousClock.now
                     violations.withLock { $0.append("leased tuple \(number) was gone \(left) before its lease ended") }

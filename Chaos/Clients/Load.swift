@@ -123,10 +123,10 @@ struct Load {
     ) async throws(Failure) {
         guard let id = known.reservation else { return }
         (known.reservation, operation.target) = (nil, id.rawValue)
-        let isThere =
+        let isPresent =
             operation.kind == .complete
-            ? try await client.complete(id).isThere : try await client.release(id).isThere
-        operation.found = isThere ? 1 : 0
+            ? try await client.complete(id).isPresent : try await client.release(id).isPresent
+        operation.found = isPresent ? 1 : 0
     }
 
     static func value(_ tuple: Tuple?) -> Int? {

@@ -29,7 +29,9 @@ public struct WorkQueue: Sendable {
     ) async throws -> Bool {
         let template = Template([.literal(.string("job")), .type(.string)])
         let found = try await jobs.store.reserve(template, from: jobs.name, timeout: timeout, for: milliseconds)
-        guard let reserved = found.reserved, case .string(let job) = reserved.stored.tuple.fields[1] else { return false }
+        guard let reserved = found.reserved, case .string(let job) = reserved.stored.tuple.fields[1] else {
+            return false
+        }
         do {
             let result = try await keeping(reserved.reservation, milliseconds, forAtMost: limit) { try await work(job) }
             let id = String(describing: reserved.stored.id)
@@ -57,7 +59,7 @@ public struct WorkQueue: Sendable {
                 for _ in 0..<(limit / pause) {
                     try await Task.sleep(for: .milliseconds(pause))
                     // If this fails, the next attempt may succeed; otherwise the reservation ends.
-                    let isOver = try? await !store.extend(reservation, milliseconds: milliseconds).isThere
+                    let isOver = try? await !store.extend(reservation, milliseconds: milliseconds).isPresent
                     if isOver == true { break }
                 }
                 return nil

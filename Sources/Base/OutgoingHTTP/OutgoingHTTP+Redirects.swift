@@ -8,11 +8,11 @@ extension OutgoingHTTP {
     ///   - isAllowed: whether an address may be asked, besides the rules that hold for all requests.
     /// - Returns: the first reply that is no redirect, and the address that sent it.
     public func get(
-        _ url: OutgoingURL, redirects: Int = 3, within patience: Duration? = nil, replyBytes: Int? = nil,
+        _ url: OutgoingURL, redirects: Int = 3, within timeout: Duration? = nil, replyBytes: Int? = nil,
         headers: @Sendable (OutgoingURL) -> [(name: String, value: String)] = { _ in [] },
         if isAllowed: @Sendable (OutgoingURL) -> Bool = { _ in true }
     ) async throws(OutgoingFailure) -> (reply: OutgoingReply, url: OutgoingURL) {
-        let end = ContinuousClock.now + (patience ?? limits.inAll)
+        let end = ContinuousClock.now + (timeout ?? limits.inAll)
         var url = url
         for _ in 0...redirects {
             guard isAllowed(url) else { throw OutgoingFailure(.refused, "\(url.host) may not be asked") }

@@ -80,7 +80,7 @@ public final class OutgoingHTTP: Sendable {
     ///   - replyBytes: as in `Limits`, for this request.
     /// - Throws: if there is no complete answer in time, or the request is not allowed.
     public func send(
-        _ request: OutgoingRequest, within patience: Duration? = nil, silence: Duration? = nil, replyBytes: Int? = nil
+        _ request: OutgoingRequest, within timeout: Duration? = nil, silence: Duration? = nil, replyBytes: Int? = nil
     ) async throws(OutgoingFailure) -> OutgoingReply {
         #if TLS
         var request = request
@@ -88,7 +88,7 @@ public final class OutgoingHTTP: Sendable {
             request.headers.append((name: "User-Agent", value: agent))
         }
         var limits = limits
-        limits.inAll = min(patience ?? limits.inAll, limits.inAll)
+        limits.inAll = min(timeout ?? limits.inAll, limits.inAll)
         limits.silence = silence ?? limits.silence
         limits.replyBytes = replyBytes ?? limits.replyBytes
         return try await send(request, limits)

@@ -6,7 +6,7 @@ import TupleSpace
 /// Changes the members or the leader. Repeats the request until it is done or refused.
 struct ClusterChange {
     let client: StarlingClient
-    private static let patience = Duration.seconds(60)
+    private static let timeout = Duration.seconds(60)
     /// The time between two attempts. An election or another change takes about as long.
     private static let pause = Duration.milliseconds(300)
     /// How long to wait until all servers show the change. Followers show it some heartbeats later; a server that is cut off never does.
@@ -18,7 +18,7 @@ struct ClusterChange {
         _ request: ClusterRequest, isDone: (ClusterStatus) throws -> Bool
     ) async throws -> ClusterOutcome? {
         let clock = ContinuousClock()
-        let deadline = clock.now + Self.patience
+        let deadline = clock.now + Self.timeout
         var told = ""
         while true {
             let trouble: CLIError

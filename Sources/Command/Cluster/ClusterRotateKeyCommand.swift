@@ -124,9 +124,9 @@ struct ClusterRotateKeyCommand: AsyncParsableCommand {
         var settings = ClientSettings()
         settings.operationTimeout = timeout
         let client = try StarlingClient(servers: [endpoint], settings: settings)
-        let isThere = (try? await client.status()) != nil
+        let isPresent = (try? await client.status()) != nil
         await client.close()
-        return isThere
+        return isPresent
     }
 }
 

@@ -84,12 +84,12 @@ struct DemoDirectory: Sendable {
     #if TLS
     /// Creates certificates from an authority for this demo only, and keeps existing valid ones.
     func makeCertificates(_ plan: ClientPlan) throws(InputError) {
-        let isThere = FileManager.default.fileExists(atPath: CertificateFiles.authorityKeyFile(in: planDirectory))
+        let isPresent = FileManager.default.fileExists(atPath: CertificateFiles.authorityKeyFile(in: planDirectory))
         let authority =
-            try isThere
+            try isPresent
             ? CertificateAuthority(readFrom: planDirectory)
             : CertificateAuthority(named: "starling demo \(plan.cluster)", days: 3_650)
-        if !isThere { _ = try authority.write(to: planDirectory) }
+        if !isPresent { _ = try authority.write(to: planDirectory) }
         for server in plan.servers {
             let files = CertificateFiles(inDirectory: planDirectory, ofServer: server.name)
             if (try? files.load(for: server.publicKey)) != nil { continue }

@@ -34,7 +34,7 @@ struct HistoryImport {
     private struct Copy {
         var tuple: Tuple
         var mark: Mark
-        var isThere: Bool
+        var isPresent: Bool
     }
 
     private let store: any TupleStore
@@ -82,14 +82,14 @@ struct HistoryImport {
         let bytes = PlainJSON.text(item.tuple).utf8.count
         for number in 1...item.copies {
             let mark = Mark(digest: item.digest, copy: Int64(number))
-            let isThere = present[item.digest, default: 0] >= number
+            let isPresent = present[item.digest, default: 0] >= number
             if marked.contains(mark) {
                 summary.present += 1
-            } else if let suspect = item.suspect, !isThere {
+            } else if let suspect = item.suspect, !isPresent {
                 summary.heldBack.add("line \(item.line): line \(suspect) may take it back")
             } else {
                 if chunk.count == Self.copiesAtOnce || chunkBytes + bytes > Self.bytesAtOnce { try await flush() }
-                chunk.append(Copy(tuple: item.tuple, mark: mark, isThere: isThere))
+                chunk.append(Copy(tuple: item.tuple, mark: mark, isPresent: isPresent))
                 chunkBytes += bytes
             }
         }
@@ -100,8 +100,8 @@ struct HistoryImport {
         while !chunk.isEmpty {
             do throws(Failure) {
                 _ = try await store.run(Transaction([.init(.always, chunk.flatMap(Self.steps))]))
-                summary.written += chunk.count { !$0.isThere }
-                summary.present += chunk.count { $0.isThere }
+                summary.written += chunk.count { !$0.isPresent }
+                summary.present += chunk.count { $0.isPresent }
                 chunk = []
             } catch {
                 try await goOn(after: error)
@@ -144,7 +144,7 @@ struct HistoryImport {
         let steps: [Transaction.Step] = [
             .absent(space: marks, expected), .write(space: marks, mark, lease: .forever),
         ]
-        return copy.isThere ? steps : steps + [.write(space: BlogSpaces.posts, tuple, lease: .forever)]
+        return copy.isPresent ? steps : steps + [.write(space: BlogSpaces.posts, tuple, lease: .forever)]
     }
 }
 

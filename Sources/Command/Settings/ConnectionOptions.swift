@@ -128,12 +128,12 @@ struct ClusterAddress {
 
     /// Checks the files that a config file names by reading them as other commands do.
     static func checkFiles(_ settings: Settings) throws(CLIError) {
-        func isThere(_ setting: Setting) -> Bool {
+        func isPresent(_ setting: Setting) -> Bool {
             if case .file? = settings.values[setting]?.source { true } else { false }
         }
-        let cluster = isThere(.clientFile) ? try clientFile(settings)?.cluster ?? 0 : 0
-        if isThere(.tokenFile) || isThere(.token) { _ = try shownToken(settings) }
-        if isThere(.operatorFile) { _ = try operatorKeys(settings, cluster) }
+        let cluster = isPresent(.clientFile) ? try clientFile(settings)?.cluster ?? 0 : 0
+        if isPresent(.tokenFile) || isPresent(.token) { _ = try shownToken(settings) }
+        if isPresent(.operatorFile) { _ = try operatorKeys(settings, cluster) }
     }
 
     /// The token, or an empty string if none is set.

@@ -10,7 +10,7 @@ struct NewCertificate {
     let plan: SetupPlan
 
     #if TLS
-    private static let patience = Duration.seconds(120)
+    private static let timeout = Duration.seconds(120)
     private var data: String { plan.places.data(of: plan.name) }
 
     /// Begins with the certificate that certbot has renewed so far.
@@ -26,14 +26,12 @@ struct NewCertificate {
     /// - Throws: the reason why it has none yet.
     func wait() async throws(CLIError) {
         guard let name = plan.publicAddress?.name else { return }
-        guard !isThere(for: name) else { return }
-        // The file may be from before the server's restart. If the problem remains, the server writes it again.
-        unlink(CertificateRenewal.problemFile(in: data))
+        guard !isPresent(for: name) else { return }
         Terminal.progress("getting the certificate\n")
-        let deadline = ContinuousClock.now + Self.patience
+        let deadline = ContinuousClock.now + Self.timeout
         var reason = "it takes long; `journalctl -u starling@\(plan.name)` shows more"
         while ContinuousClock.now < deadline {
-            if isThere(for: name) { return }
+            if isPresent(for: name) { return }
             if let problem = FileManager.default.contents(atPath: CertificateRenewal.problemFile(in: data)) {
                 reason = String(decoding: problem, as: UTF8.self)
                 break
@@ -49,7 +47,7 @@ struct NewCertificate {
             """)
     }
 
-    private func isThere(for name: String) -> Bool {
+    private func isPresent(for name: String) -> Bool {
         let file = CertificateRenewal.certificateFile(in: data)
         guard let certificate = try? PageCertificate(certificate: file, key: file) else { return false }
         return certificate.covers(name) && certificate.notValidAfter > Date()

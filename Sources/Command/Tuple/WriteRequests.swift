@@ -75,7 +75,7 @@ struct RenewRequest: TupleRequest {
         let lease =
             lease == "forever" ? Timeout.forever : .milliseconds(try TupleArguments.lease(lease, orForever: true))
         return { client in
-            guard try await client.renew(id, in: space, lease: lease).isThere else {
+            guard try await client.renew(id, in: space, lease: lease).isPresent else {
                 throw CLIError.noTuple(id, in: space)
             }
             output.line(output.json ? (["id": .string(id.description)] as JSON).text : "id \(id)")

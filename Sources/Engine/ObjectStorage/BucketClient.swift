@@ -6,7 +6,7 @@ import Sodium
 /// Sends requests to a bucket. If the service is busy, a request is repeated while there is time.
 struct BucketClient: Sendable {
     /// How long a request may take. A large picture needs its time on a slow line, so mainly silence is limited.
-    struct Patience: Sendable {
+    struct Timeouts: Sendable {
         /// The maximum time without progress.
         var silence: Duration
         /// The time in which a request may be repeated.
@@ -15,9 +15,9 @@ struct BucketClient: Sendable {
         var perTry: Duration
 
         /// A person waits for a picture. Apps and proxies give up after a minute.
-        static let ofPeople = Patience(silence: .seconds(10), repeating: .seconds(10), perTry: .seconds(50))
+        static let ofPeople = Timeouts(silence: .seconds(10), repeating: .seconds(10), perTry: .seconds(50))
         /// Nobody waits. Some services check a long file before they answer.
-        static let inBackground = Patience(silence: .seconds(60), repeating: .seconds(180), perTry: .seconds(1_800))
+        static let inBackground = Timeouts(silence: .seconds(60), repeating: .seconds(180), perTry: .seconds(1_800))
     }
 
     /// An object with its content.
@@ -38,7 +38,7 @@ struct BucketClient: Sendable {
     }
 
     let bucket: Bucket
-    var patience: Patience
+    var timeouts: Timeouts
     private let http: OutgoingHTTP
     private let pauses: [Duration]
     private let reads = CircuitBreaker()
@@ -50,20 +50,20 @@ struct BucketClient: Sendable {
     /// - pauses: the pauses before a request is repeated. Shorter ones are for tests.
     init(
         _ bucket: Bucket, pauses: [Duration] = [.milliseconds(300), .seconds(1), .seconds(3)],
-        patience: Patience = .ofPeople, now: @escaping @Sendable () -> Int = { time(nil) }
+        timeouts: Timeouts = .ofPeople, now: @escaping @Sendable () -> Int = { time(nil) }
     ) {
         var limits = OutgoingHTTP.Limits()
-        limits.inAll = Patience.inBackground.perTry
+        limits.inAll = Timeouts.inBackground.perTry
         limits.replyBytes = 64 << 20
         limits.connections = 32
-        (self.bucket, self.pauses, self.patience, self.now) = (bucket, pauses, patience, now)
+        (self.bucket, self.pauses, self.timeouts, self.now) = (bucket, pauses, timeouts, now)
         http = OutgoingHTTP(reach: .anywhere, limits: limits)
     }
 
     /// The same client for work in the background.
     var inBackground: BucketClient {
         var client = self
-        client.patience = .inBackground
+        client.timeouts = .inBackground
         return client
     }
 
@@ -162,7 +162,7 @@ struct BucketClient: Sendable {
     ) async throws(BlobFailure) -> OutgoingReply? {
         let breaker = request.method == "GET" ? reads : writes
         try breaker.enter()
-        let deadline = ContinuousClock.now + patience.repeating
+        let deadline = ContinuousClock.now + timeouts.repeating
         var (problem, took) = ("nobody waits for the answer", Duration.zero)
         for pause in [.zero] + pauses {
             // Repeat a request only if there is time for an answer that takes as long as the last one.
@@ -194,7 +194,7 @@ struct BucketClient: Sendable {
         let signed = RequestSignature(bucket, now: now()).signed(request, hash: hash)
         let reply: OutgoingReply
         do {
-            reply = try await http.send(signed, within: patience.perTry, silence: patience.silence)
+            reply = try await http.send(signed, within: timeouts.perTry, silence: timeouts.silence)
         } catch {
             guard error.kind == .unanswered else { return .refused(error.description) }
             return .busy("\(error). Check the address in \(bucket.setting), and whether the service runs")

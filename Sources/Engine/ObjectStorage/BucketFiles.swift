@@ -9,7 +9,7 @@ public struct BucketFiles: Sendable {
 
     /// - now: seconds since 1970.
     public init(_ bucket: Bucket, now: @escaping @Sendable () -> Int = { time(nil) }) {
-        (self.bucket, client) = (bucket, BucketClient(bucket, patience: .inBackground, now: now))
+        (self.bucket, client) = (bucket, BucketClient(bucket, timeouts: .inBackground, now: now))
     }
 
     /// - name: letters, digits, hyphens and full stops.

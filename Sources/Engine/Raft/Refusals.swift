@@ -15,7 +15,7 @@ public enum TransferRefusal: Error, Equatable, Sendable {
     case notVoter(NodeID)
     /// No other voter has been heard recently, so nobody can take over.
     case nobodyElse
-    case underWay(to: NodeID)
+    case inFlight(to: NodeID)
 }
 
 /// Why the members were not changed. Nothing has changed.
@@ -24,7 +24,7 @@ public enum ChangeRefusal: Error, Equatable, Sendable {
     /// The leader has not yet committed an entry of its own term (scenario 17). Try again in a moment.
     case notReady
     /// Another change, appended here, is not yet complete.
-    case underWay(LogIndex)
+    case inFlight(LogIndex)
     case transferring(to: NodeID)
     case noChanges
     /// The members are already as requested.

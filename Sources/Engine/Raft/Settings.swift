@@ -24,7 +24,7 @@ public struct Settings: Sendable, Equatable {
     public var maximumRequestBytes = 1 << 20
     public var maximumUncommittedBytes = 64 << 20
     /// How long a new commit index may wait for the next entries if no client of a follower waits for it. Then it is sent by itself.
-    public var commitPatienceMilliseconds: UInt64 = 1
+    public var commitTimeoutMilliseconds: UInt64 = 1
     /// A member that lacks this many entries, and that no majority needs, gets at most `catchUpBytesPerSecond`, or a quarter more than the leader
     /// appends. There is no limit if that is 0, or while nobody writes.
     public var farBehindEntries = 8_192

@@ -62,7 +62,7 @@ extension Replica {
 
     private var nextReview: MonotonicTime {
         let next = timers.pending.advanced(byMilliseconds: Self.reviewMilliseconds)
-        if commands.pending.underWayCount > 0 || reads.rounds.count > 0 || !unreached.isEmpty { return next }
+        if commands.pending.inFlightCount > 0 || reads.rounds.count > 0 || !unreached.isEmpty { return next }
         return max(next, reads.watches.nextDeadline)
     }
 

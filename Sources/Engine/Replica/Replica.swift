@@ -140,7 +140,7 @@ public struct Replica: Sendable {
     /// The size of this server's unanswered commands.
     public var pendingCommandBytes: Int { commands.pending.byteCount }
     /// The number of commands on their way to the state machine, without those that wait there.
-    public var commandsUnderWay: Int { commands.pending.underWayCount }
+    public var commandsInFlight: Int { commands.pending.inFlightCount }
     /// The feature level of the configuration in force.
     public var featureLevel: UInt32 { raft.configuration.featureLevel }
     public var isLearner: Bool { raft.configuration[id]?.role == .learner }

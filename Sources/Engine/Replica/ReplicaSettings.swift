@@ -6,8 +6,8 @@ public struct ReplicaSettings: Sendable, Equatable {
     public var raft = Settings()
     /// A command fails if the state machine does not know it after this time, and a read fails if no leader has confirmed it. The time limits of
     /// admission control are fractions of it: see `CommandQueue.init` and `tuneWindows()`.
-    public var patienceMilliseconds: UInt64 = 4_000
-    /// After this time without a leader, this server counts as cut off. Then this also replaces `patienceMilliseconds` for clients that can ask
+    public var answerTimeoutMilliseconds: UInt64 = 4_000
+    /// After this time without a leader, this server counts as cut off. Then this also replaces `answerTimeoutMilliseconds` for clients that can ask
     /// another server. It must be longer than an election.
     public var cutOffMilliseconds: UInt64 = 1_000
     /// If this server has not reached a client's position after this time, it asks the leader whether the position belongs to another history.
@@ -15,7 +15,7 @@ public struct ReplicaSettings: Sendable, Equatable {
     /// If a forwarded command has no answer after this time, a follower checks whether it was lost, and then sends it again.
     public var resendMilliseconds: UInt64 = 1_000
     /// The time after which the outcome of an operator's request (a change of members, a transfer of leadership) counts as unknown.
-    public var clusterPatienceMilliseconds: UInt64 = 10_000
+    public var clusterTimeoutMilliseconds: UInt64 = 10_000
     /// How often a repaired member asks for another leader, under which it may vote.
     public var voteRepairMilliseconds: UInt64 = 5_000
     /// A batch of this size is proposed at once, whatever else is under way.
@@ -71,7 +71,7 @@ public struct ReplicaSettings: Sendable, Equatable {
     /// The number of unanswered pieces to one peer.
     public var snapshotWindow = 4
     /// A peer that accepts no piece of a snapshot for this long is given up for now.
-    public var snapshotPatienceMilliseconds: UInt64 = 5_000
+    public var snapshotTimeoutMilliseconds: UInt64 = 5_000
     public var statusIntervalMilliseconds: UInt64 = 250
     /// The bytes of memory that this server has for the tuplespace; 0 for no limit.
     public var memoryForTuples: UInt64 = 0

@@ -142,7 +142,7 @@ final class ClientLoop {
             } else if entry.sentOn != 0, entry.troubleSince != nil, now >= entry.sentAt + 1_000 {
                 pending[id]?.troubleSince = nil
             }
-            if entry.sentOn != 0, let limit = entry.patience(silence: settings.silence),
+            if entry.sentOn != 0, let limit = entry.answerTimeout(silence: settings.silence),
                 now >= max(entry.sentAt, connection?.busyAt ?? 0) + limit
             {
                 unanswered.append(id)

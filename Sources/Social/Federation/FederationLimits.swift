@@ -51,7 +51,7 @@ package enum FederationLimits {
     /// How far the clock of another server may be wrong.
     package static let clockSkew = hour
     /// The time within which an activity is applied, or answered with 503.
-    package static let patience: UInt64 = 10_000
+    package static let timeout: UInt64 = 10_000
     /// A key is fetched again at most once in this time.
     package static let keyMilliseconds = hour
     /// A profile is fetched again after this time.

@@ -25,7 +25,7 @@ package final class Microblog: Sendable {
     /// Account archives during their upload, at most one per person.
     package let archives: UploadSpace
     /// Processes imported pictures one at a time. Somebody may import thousands, and other people's uploads must not wait for them.
-    let importTurns = Turns(1, waiting: 10_000)
+    let importTurns = ConcurrencyLimit(1, waiting: 10_000)
 
     /// The cluster's clock. Use it for every time of day, never this machine's clock.
     package var clock: ClusterClock { database.clock }

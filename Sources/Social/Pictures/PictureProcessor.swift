@@ -47,7 +47,7 @@ public final class PictureProcessor: Sendable {
     ) async throws -> PictureAbilities {
         switch worker {
         case .thisProcess(let withVips):
-            let hasVips = withVips && VipsImage.isThere
+            let hasVips = withVips && VipsImage.isPresent
             return PictureAbilities(
                 formats: Set(PictureReader.formats(withVips: hasVips)), hasSizes: hasVips, sandbox: [])
         case .program(let path):
@@ -61,7 +61,7 @@ public final class PictureProcessor: Sendable {
     public func process(_ file: TemporaryFile, _ request: PictureRequest) async throws -> ProcessedPicture {
         switch worker {
         case .thisProcess(let withVips):
-            try PictureReader.read(try file.bytes(), request, withVips: withVips && VipsImage.isThere)
+            try PictureReader.read(try file.bytes(), request, withVips: withVips && VipsImage.isPresent)
         case .program(let path):
             try ProcessedPicture(
                 message: await Self.run(path, PictureCommand.arguments(request), input: file, log))

@@ -35,7 +35,7 @@ struct NaiveJudge {
     var who = NaiveRights.Who()
     var rights = NaiveRights()
     /// Whether the space has a visible tuple that equals this one. Not called if there are no policies.
-    var isThere: (_ space: String, Tuple) -> Bool = { _, _ in false }
+    var isPresent: (_ space: String, Tuple) -> Bool = { _, _ in false }
 
     /// Whether something is forbidden for every tuple of a space.
     func isForbidden(_ rules: Rules, _ space: String) -> Bool {
@@ -100,7 +100,7 @@ struct NaiveJudge {
             case .role: values.append(.string(role))
             }
         }
-        return isThere(space, Tuple(values))
+        return isPresent(space, Tuple(values))
     }
 }
 

@@ -34,12 +34,12 @@ package final class FederationHTTP: Sendable {
     let received: ReceivedActivities
     let checked = CheckedActivities()
     let refusals: Refusals
-    let finder: PeerFinder
+    let finder: RemoteResolver
     let signers: KnownSigners
     /// Sends activities to inboxes.
     let inboxes: OutgoingHTTP
     let deliveryTurns = HostTurns(
-        perHost: DeliveryLimits.connections, inAll: DeliveryLimits.requests, overdue: DeliveryLimits.errands)
+        perHost: DeliveryLimits.connections, inAll: DeliveryLimits.requests, overdue: DeliveryLimits.tasks)
     private let pictures: PictureProxy
 
     /// - Parameters:
@@ -61,7 +61,7 @@ package final class FederationHTTP: Sendable {
             microblog: microblog, http: OutgoingHTTP(reach: .publicHosts(and: hosts), limits: fetches))
         received = ReceivedActivities(microblog.federation)
         refusals = Refusals(microblog, pause: times.refusals)
-        finder = PeerFinder(microblog: microblog, client: client, place: place)
+        finder = RemoteResolver(microblog: microblog, client: client, place: place)
         signers = KnownSigners(microblog: microblog, client: client)
         pictures = PictureProxy(
             microblog: microblog, http: OutgoingHTTP(reach: .publicHosts(and: hosts)),

@@ -46,7 +46,7 @@ package struct GatewayConfiguration: Sendable {
     /// How long a server waits before it makes a preview of a link in place of another one.
     package var previewTurn = Duration.seconds(5)
     /// How long `/request` may take. Its clients give up after a second. Longer only for tests.
-    package var legacyPatience = RequestRoute.patience
+    package var legacyTimeout = RequestRoute.timeout
     /// The certificate for browsers. If nil, the server does not encrypt.
     package var certificate: WebCertificateFiles?
     #if TLS
@@ -135,7 +135,7 @@ package struct GatewayServer: Sendable {
         operations = OperationsRoutes(
             cluster: cluster, microblog: microblog, metrics: metrics, openRequests: openRequests, push: push,
             certificate: certificate)
-        let request = RequestRoute(store: store, patience: configuration.legacyPatience)
+        let request = RequestRoute(store: store, timeout: configuration.legacyTimeout)
         let mastodon = MastodonAPI(
             microblog: microblog, limits: limits, passwords: passwords, openRequests: openRequests, streams: streams,
             heartbeat: configuration.heartbeat, place: federationPlace)

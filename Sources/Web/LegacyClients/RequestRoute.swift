@@ -11,13 +11,13 @@ import TupleSpace
 /// These clients give up after a second, and understand `fail` as "nothing was done". So the answer comes within that time. If the outcome is
 /// unknown, the connection ends without an answer.
 package struct RequestRoute: Sendable {
-    package static let patience = Duration.milliseconds(900)
+    package static let timeout = Duration.milliseconds(900)
 
     let store: any SharedTupleStore
-    let patience: Duration
+    let timeout: Duration
 
-    package init(store: any SharedTupleStore, patience: Duration) {
-        (self.store, self.patience) = (store, patience)
+    package init(store: any SharedTupleStore, timeout: Duration) {
+        (self.store, self.timeout) = (store, timeout)
     }
 
     package var routes: Routes {
@@ -65,7 +65,7 @@ package struct RequestRoute: Sendable {
         try await withThrowingTaskGroup(of: JSON?.self) { group in
             group.addTask { try await body() }
             group.addTask {
-                try await Task.sleep(for: patience)
+                try await Task.sleep(for: timeout)
                 return nil
             }
             defer { group.cancelAll() }

@@ -66,8 +66,8 @@ extension TupleRoutes {
         return ReservationID(id)
     }
 
-    private func answer(_ id: ReservationID, _ result: (isThere: Bool, position: Position)) throws -> Response {
-        guard result.isThere else {
+    private func answer(_ id: ReservationID, _ result: (isPresent: Bool, position: Position)) throws -> Response {
+        guard result.isPresent else {
             throw APIError(
                 .notFound, "no-match", "there is no such reservation, or its time is up",
                 headers: [.starlingPosition: result.position.description])

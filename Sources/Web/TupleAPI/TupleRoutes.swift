@@ -138,7 +138,7 @@ package struct TupleRoutes: Sendable {
         try fields.finish(allowing: "lease")
         let key = try Self.idempotencyKey(context, body: body)
         let result = try await store.renew(id, in: context.parameter("space"), lease: lease, key: key)
-        guard result.isThere else { throw noTuple(result.position) }
+        guard result.isPresent else { throw noTuple(result.position) }
         return respond(.object([.init("id", .string(id.description))]), position: result.position)
     }
 

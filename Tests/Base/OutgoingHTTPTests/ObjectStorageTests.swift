@@ -41,7 +41,7 @@ struct ObjectStorageTests {
         ObjectStorage(
             BucketClient(
                 bucket, pauses: [.milliseconds(1), .milliseconds(1)],
-                patience: .init(silence: .seconds(60), repeating: .seconds(60), perTry: .seconds(60))), of: "c1",
+                timeouts: .init(silence: .seconds(60), repeating: .seconds(60), perTry: .seconds(60))), of: "c1",
             instead: former,
             directory: NSTemporaryDirectory()
         ) { isCurrent }

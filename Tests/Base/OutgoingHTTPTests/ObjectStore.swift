@@ -18,10 +18,10 @@ final class ObjectStore: Sendable {
         let folder = URL(filePath: #filePath).deletingLastPathComponent()
         // As `script/bootstrap test` makes it; some machines have the packages anyway.
         let python = Repository.url(".build/python/storage/bin/python").path
-        let isThere = FileManager.default.isExecutableFile(atPath: python)
+        let isPresent = FileManager.default.isExecutableFile(atPath: python)
         let (process, input, output) = (Process(), Pipe(), Pipe())
         process.executableURL = URL(filePath: "/usr/bin/env")
-        process.arguments = [isThere ? python : "python3", folder.appending(path: "object_store.py").path]
+        process.arguments = [isPresent ? python : "python3", folder.appending(path: "object_store.py").path]
         (process.standardInput, process.standardOutput, process.standardError) = (input, output, FileHandle.nullDevice)
         try process.run()
         let line = await withCheckedContinuation { continuation in

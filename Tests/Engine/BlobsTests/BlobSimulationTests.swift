@@ -37,7 +37,7 @@ private final class BlobRun {
         var settings = BlobSettings()
         // Short, so that much happens at the moment in which something goes.
         settings.keptMilliseconds = 40_000
-        settings.addingPatienceMilliseconds = 2_000
+        settings.addingTimeoutMilliseconds = 2_000
         settings.longestAddingMilliseconds = 6_000
         settings.missingMilliseconds = 2_000
         settings.mutations = mutations
@@ -52,7 +52,7 @@ private final class BlobRun {
             act()
             write()
             guard step % 8 == 0 else { continue }
-            if let lost = needed.first(where: { id in !(0..<3).contains { world.isThere(id, at: $0) } }) {
+            if let lost = needed.first(where: { id in !(0..<3).contains { world.isPresent(id, at: $0) } }) {
                 return "\(lost) is on no disk any more"
             }
         }

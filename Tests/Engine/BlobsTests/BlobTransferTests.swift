@@ -21,9 +21,9 @@ struct BlobTransferTests {
         var receipts = [transfer.receive(beginning, of: 300, from: first, at: time(10))]
         asked = [transfer.takeNext(upTo: 200, at: time(10))]
         transfer.interrupt()
-        #expect(transfer.underWay == 0)
+        #expect(transfer.inFlight == 0)
         asked.append(transfer.takeNext(upTo: 50, at: time(5_000)))
-        #expect(asked == [rest, part] && transfer.underWay == 50)
+        #expect(asked == [rest, part] && transfer.inFlight == 50)
         receipts.append(transfer.receive(part, of: 300, from: second, at: time(5_010)))
         #expect(!transfer.isComplete)
         receipts.append(transfer.receive(rest, of: 300, from: first, at: time(6_000)))
@@ -49,11 +49,11 @@ struct BlobTransferTests {
     }
 
     @Test("Each silence is waited for twice as long, and after two it is another server's turn")
-    func patience() {
+    func timeout() {
         var transfer = BlobTransfer()
-        var answers: [BlobTransfer.Patience] = []
+        var answers: [BlobTransfer.Verdict] = []
         for milliseconds: UInt64 in [0, 999, 1_000, 2_999, 3_000] {
-            answers.append(transfer.patience(at: time(milliseconds), milliseconds: 1_000))
+            answers.append(transfer.verdict(at: time(milliseconds), milliseconds: 1_000))
             _ = transfer.takeNext(upTo: 100, at: time(milliseconds))
         }
         #expect(answers == [.waits, .waits, .asksAgain, .waits, .isOver])
@@ -64,10 +64,10 @@ struct BlobTransferTests {
         var line = BlobLine()
         for _ in 0..<10 { line.heard(after: 5) }
         #expect(line.window == 512 << 10 && line.pieceBytes == BlobMessage.pieceBytes)
-        #expect(line.patience(atLeast: 1_000) == 1_000)
+        #expect(line.timeout(atLeast: 1_000) == 1_000)
         for _ in 0..<10 { line.heard(after: 2_000) }
         #expect(line.window == 16 << 10 && line.pieceBytes == 16 << 10)
-        #expect(line.patience(atLeast: 1_000) == 4_000)
+        #expect(line.timeout(atLeast: 1_000) == 4_000)
     }
 
     @Test("What nobody has waits once for its next turn, however often somebody asks for it")

@@ -184,7 +184,7 @@ final class BlobWorld {
         return try? file.readAll()
     }
 
-    func isThere(_ id: BlobID, at place: Int) -> Bool { (try? directory(place).open(id)) != nil }
+    func isPresent(_ id: BlobID, at place: Int) -> Bool { (try? directory(place).open(id)) != nil }
     func has(_ id: BlobID, at place: Int) -> Bool { content(of: id, at: place).map { BlobID(of: $0) == id } ?? false }
 }
 

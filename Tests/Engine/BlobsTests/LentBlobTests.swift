@@ -25,7 +25,7 @@ struct LentBlobTests {
         #expect(world.wait(milliseconds: 1_000) { world.outcomes[request] != nil })
         #expect(world.outcomes[request] == .success(true) && world.has(id, at: 0))
         world.servers[0].keeper?.release(id)
-        #expect(!world.isThere(id, at: 0))
+        #expect(!world.isPresent(id, at: 0))
     }
 
     @Test("A copy stays if posts refer to it, or if another server counts on it")

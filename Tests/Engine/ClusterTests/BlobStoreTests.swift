@@ -25,7 +25,7 @@ struct BlobStoreTests {
         "\(cluster.path(server))/blobs/\(id.description.prefix(2))/\(id)"
     }
 
-    private func isThere(_ id: BlobID, at server: Int, of cluster: TestCluster) -> Bool {
+    private func isPresent(_ id: BlobID, at server: Int, of cluster: TestCluster) -> Bool {
         FileManager.default.fileExists(atPath: file(id, at: server, of: cluster))
     }
 
@@ -69,7 +69,7 @@ struct BlobStoreTests {
             }
             #expect(try await cluster[0].blobs.open(lentID)?.bytes() == lent)
             cluster[0].blobs.release(lentID)
-            try await eventually("it is deleted") { !isThere(lentID, at: 0, of: cluster) }
+            try await eventually("it is deleted") { !isPresent(lentID, at: 0, of: cluster) }
         }
     }
 
@@ -83,7 +83,7 @@ struct BlobStoreTests {
             for number in 1...5 { ids.insert(try await add(content(200_000, UInt8(number)), at: cluster[0])) }
             try await cluster.start(2)
             for server in cluster.running { server.blobs.refer(.all(ids)) }
-            try await eventually("it has all files") { ids.allSatisfy { isThere($0, at: 2, of: cluster) } }
+            try await eventually("it has all files") { ids.allSatisfy { isPresent($0, at: 2, of: cluster) } }
             let (joiner, member) = try await cluster.join("d", knowing: cluster[0].status.cluster.members.map(\.member))
             joiner.blobs.refer(.all(ids))
             try await cluster[0].change([.add(member)])
@@ -98,7 +98,7 @@ struct BlobStoreTests {
     @Test("Without a majority nothing is added, and whoever asks is told")
     func noMajority() async throws {
         try await withCluster(
-            3, configure: { $0.blobSettings.addingPatienceMilliseconds = 300 }
+            3, configure: { $0.blobSettings.addingTimeoutMilliseconds = 300 }
         ) { cluster in
             try await eventually("all three can add something") {
                 do throws(BlobFailure) {
@@ -126,8 +126,8 @@ struct BlobStoreTests {
         try await withCluster(1, configure: { $0.blobSettings.keptMilliseconds = 100 }) { cluster in
             let (kept, loose) = (try await add([1], at: cluster[0]), try await add([2], at: cluster[0]))
             cluster[0].blobs.refer(.all([kept]))
-            try await eventually("it is gone") { !isThere(loose, at: 0, of: cluster) }
-            #expect(isThere(kept, at: 0, of: cluster))
+            try await eventually("it is gone") { !isPresent(loose, at: 0, of: cluster) }
+            #expect(isPresent(kept, at: 0, of: cluster))
         }
     }
 

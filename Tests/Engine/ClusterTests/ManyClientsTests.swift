@@ -293,7 +293,7 @@ struct ManyClientsTests {
 
     @Test("Without a majority a gateway is told in time, and what it asked meanwhile is not done twice later")
     func noMajority() async throws {
-        try await withCluster(3, configure: { $0.settings.patienceMilliseconds = 1_000 }) { cluster in
+        try await withCluster(3, configure: { $0.settings.answerTimeoutMilliseconds = 1_000 }) { cluster in
             let leader = try await cluster.leader()
             let store = cluster[leader].store
             _ = try await store.write(job(0), to: "jobs", key: nil)

@@ -35,9 +35,9 @@ struct SnapshotExportsTests {
             RequestToken(2), SnapshotPieceRequest(), for: LogIndex(7), at: MonotonicTime(nanoseconds: 1_000_000_000))
         #expect(exports.ready(LogIndex(6)).map(\.0) == [RequestToken(1)])
         #expect(exports.ready(LogIndex(6)).isEmpty)
-        let patience = MonotonicTime(nanoseconds: SnapshotExports.patienceMilliseconds * 1_000_000)
-        #expect(exports.late(patience).isEmpty)
-        #expect(exports.late(patience.advanced(byMilliseconds: 1_000)) == [RequestToken(2)])
+        let timeout = MonotonicTime(nanoseconds: SnapshotExports.answerTimeoutMilliseconds * 1_000_000)
+        #expect(exports.late(timeout).isEmpty)
+        #expect(exports.late(timeout.advanced(byMilliseconds: 1_000)) == [RequestToken(2)])
         #expect(exports.isIdle)
     }
 }

@@ -65,8 +65,8 @@ final class TestCluster: Sendable {
         configuration.log.segmentBytes = 1 << 20
         configuration.log.freeBytesKept = 1 << 20
         // A busy machine may need longer than people would wait.
-        configuration.settings.patienceMilliseconds = 60_000
-        configuration.settings.clusterPatienceMilliseconds = 60_000
+        configuration.settings.answerTimeoutMilliseconds = 60_000
+        configuration.settings.clusterTimeoutMilliseconds = 60_000
         configure(&configuration)
         adjustments.withLock { $0[i] }?(&configuration)
         return configuration

@@ -11,7 +11,7 @@ import ZeroMQ
 /// Real connections over the loopback interface, with certificates of one authority in files.
 final class HTTPWorld: TransportWorld {
     let isSecure: Bool
-    let patience = 60_000
+    let timeout = 60_000
     let authority: CertificateAuthority
     let directory: String
     private var running: [PeerTransport] = []

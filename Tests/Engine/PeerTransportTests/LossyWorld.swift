@@ -8,7 +8,7 @@ import ZeroMQ
 /// `PeerCarrier` allows to be bad, and nothing else.
 final class LossyWorld: TransportWorld {
     let isSecure = true
-    let patience = 20_000
+    let timeout = 20_000
     /// Those that listen, by their addresses.
     fileprivate var carriers: [String: LossyCarrier] = [:]
     fileprivate var milliseconds: UInt64 = 1

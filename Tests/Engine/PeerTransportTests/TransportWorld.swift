@@ -16,7 +16,7 @@ protocol TransportWorld: AnyObject {
     func pass() throws
     var now: MonotonicTime { get }
     /// After so many passes what must happen should have happened.
-    var patience: Int { get }
+    var timeout: Int { get }
 }
 
 /// The kinds under test.
@@ -106,7 +106,7 @@ extension TransportWorld {
         _ what: String, _ stations: [Station], _ location: SourceLocation = #_sourceLocation,
         until condition: () throws -> Bool
     ) throws {
-        for _ in 0..<patience {
+        for _ in 0..<timeout {
             for station in stations { try station.pump() }
             if try condition() { return }
             try pass()
@@ -129,11 +129,11 @@ extension TransportWorld {
         _ location: SourceLocation = #_sourceLocation
     ) throws {
         var passes = 0
-        var isUnderWay = false
+        var isInFlight = false
         try self.await("a message of \(bytes.count) bytes", [sender, receiver], location) {
             // Not at every pass, or a slow machine would drown in copies of a big message.
-            if passes % 200 == 0 || !isUnderWay {
-                isUnderWay = sender.transport.send(bytes, to: receiver.id, over: lane) == .sent
+            if passes % 200 == 0 || !isInFlight {
+                isInFlight = sender.transport.send(bytes, to: receiver.id, over: lane) == .sent
             }
             passes += 1
             return receiver.messages.contains { $0.from == sender.id && $0.bytes == bytes }

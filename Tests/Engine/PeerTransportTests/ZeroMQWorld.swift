@@ -11,7 +11,7 @@ final class ZeroMQWorld: TransportWorld {
     }
 
     let isSecure: Bool
-    let patience = 60_000
+    let timeout = 60_000
     private var running: [Running] = []
     /// Connections of `inject`, which must outlive the call.
     private var injectors: [Socket] = []
@@ -48,7 +48,7 @@ final class ZeroMQWorld: TransportWorld {
     private func listening(
         at address: String, _ make: (String) throws(ZeroMQError) -> PeerTransport
     ) throws -> PeerTransport {
-        for _ in 0..<patience {
+        for _ in 0..<timeout {
             do throws(ZeroMQError) {
                 return try make(address)
             } catch {

@@ -25,7 +25,7 @@ struct CommitTellingTests {
     }
 
     @Test("At once where somebody waits elsewhere, and after a millisecond where nobody does")
-    func patience() throws {
+    func timeout() throws {
         var bench = Bench.leader()
         let awaited = try propose(&bench, isAwaitedElsewhere: true)
         bench.hearAnswer(.accepted(match: awaited), from: 2, term: 2)

@@ -159,7 +159,7 @@ struct MemberChangeTests {
             let first = try cluster.change(1, .add(4), .remove(2))
             var refusals = [cluster.refusal(1, .remove(3)), cluster.refusal(1, .add(4), .remove(2))]
             cluster.settle()
-            refusals.append(mutations.isEmpty && refusals[0] == .underWay(first) ? nil : refusals[0])
+            refusals.append(mutations.isEmpty && refusals[0] == .inFlight(first) ? nil : refusals[0])
             _ = try? cluster.propose(1, "x")
             cluster.settle()
             cluster.appoint(2)
@@ -168,8 +168,8 @@ struct MemberChangeTests {
             return (cluster, refusals)
         }
         let sound = try run([])
-        #expect(sound.refusals[0] == .underWay(LogIndex(2)))
-        #expect(sound.refusals[1] == .underWay(LogIndex(2)))
+        #expect(sound.refusals[0] == .inFlight(LogIndex(2)))
+        #expect(sound.refusals[1] == .inFlight(LogIndex(2)))
         #expect(sound.cluster.disagreements == [])
         #expect(sound.cluster.problems == [])
         let careless = try run([.changesOverlap, .changesOutOfReach])

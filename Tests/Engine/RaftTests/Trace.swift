@@ -86,7 +86,7 @@ extension TransferRefusal {
         case .unknownMember(let id): "\(id.letter) is no member"
         case .notVoter(let id): "\(id.letter) is no voter"
         case .nobodyElse: "there is nobody else"
-        case .underWay(let target): "leadership goes to \(target.letter) already"
+        case .inFlight(let target): "leadership goes to \(target.letter) already"
         }
     }
 }
@@ -96,7 +96,7 @@ extension ChangeRefusal {
         switch self {
         case .notLeader(let known): "not leader; the leader is \(known?.letter ?? "unknown")"
         case .notReady: "in a moment: nothing of this term is committed yet"
-        case .underWay(let index): "the change at \(index) is under way"
+        case .inFlight(let index): "the change at \(index) is under way"
         case .transferring(let target): "leadership goes to \(target.letter)"
         case .noChanges: "no changes"
         case .nothingToDo: "all is so already"

@@ -32,7 +32,7 @@ struct TransferScenarioTests {
         #expect(throws: TransferRefusal.unknownMember(NodeID(9))) { try cluster.transfer(1, to: 9) }
         #expect(try cluster.transfer(1, to: 1) == NodeID(1))
         try cluster.transfer(1, to: 2)
-        #expect(throws: TransferRefusal.underWay(to: NodeID(2))) { try cluster.transfer(1, to: 3) }
+        #expect(throws: TransferRefusal.inFlight(to: NodeID(2))) { try cluster.transfer(1, to: 3) }
 
         var alone = TestCluster(1)
         alone.expire(1)

@@ -10,50 +10,50 @@ struct BatchPaceTests {
     /// One that has known entries of so many bytes under way for a while; the last began at 10 ms.
     private func pace(usually bytes: Int) -> BatchPace {
         var pace = BatchPace()
-        for _ in 0..<100 { pace.proposed(commands: 1, underWay: bytes, at: at(10_000)) }
+        for _ in 0..<100 { pace.proposed(commands: 1, inFlight: bytes, at: at(10_000)) }
         return pace
     }
 
-    private func isTime(_ pace: BatchPace, _ bytes: Int, underWay: Int, idle: Bool = true, _ now: UInt64) -> Bool {
-        pace.isTime(for: (1, bytes), underWay: underWay, limit: 100_000, isDiskIdle: idle, now: at(now))
+    private func isTime(_ pace: BatchPace, _ bytes: Int, inFlight: Int, idle: Bool = true, _ now: UInt64) -> Bool {
+        pace.isTime(for: (1, bytes), inFlight: inFlight, limit: 100_000, isDiskIdle: idle, now: at(now))
     }
 
     @Test("A client that comes alone waits for nobody, however large its entries were")
     func alone() {
-        #expect(isTime(pace(usually: 20_000), 300, underWay: 0, 10_100))
-        #expect(isTime(BatchPace(), 300, underWay: 300, 10_100), "one of two clients")
+        #expect(isTime(pace(usually: 20_000), 300, inFlight: 0, 10_100))
+        #expect(isTime(BatchPace(), 300, inFlight: 300, 10_100), "one of two clients")
     }
 
     @Test("Under load a small batch waits for more, as long as an entry is under way, but no longer than a millisecond")
     func gathers() {
         let pace = pace(usually: 20_000)
-        #expect(!isTime(pace, 300, underWay: 300, 10_100))
-        #expect(isTime(pace, 10_000, underWay: 300, 10_100), "half of what is usual")
-        #expect(!isTime(pace, 10_000, underWay: 15_000, 10_100), "less than what is under way")
-        #expect(isTime(pace, 300, underWay: 300, 11_000))
+        #expect(!isTime(pace, 300, inFlight: 300, 10_100))
+        #expect(isTime(pace, 10_000, inFlight: 300, 10_100), "half of what is usual")
+        #expect(!isTime(pace, 10_000, inFlight: 15_000, 10_100), "less than what is under way")
+        #expect(isTime(pace, 300, inFlight: 300, 11_000))
     }
 
     @Test("A busy disk is given large batches only, and one at the limit always")
     func busyDisk() {
         let pace = pace(usually: 20_000)
-        #expect(!isTime(pace, 300, underWay: 300, idle: false, 20_000))
-        #expect(isTime(pace, 10_000, underWay: 300, idle: false, 10_100))
-        #expect(isTime(pace, 100_000, underWay: 500_000, idle: false, 10_100))
+        #expect(!isTime(pace, 300, inFlight: 300, idle: false, 20_000))
+        #expect(isTime(pace, 10_000, inFlight: 300, idle: false, 10_100))
+        #expect(isTime(pace, 100_000, inFlight: 500_000, idle: false, 10_100))
     }
 
     @Test("What was usual is soon forgotten")
     func forgets() {
         var pace = pace(usually: 20_000)
-        for _ in 0..<40 { pace.proposed(commands: 1, underWay: 300, at: at(20_000)) }
-        #expect(isTime(pace, 300, underWay: 300, 20_100))
+        for _ in 0..<40 { pace.proposed(commands: 1, inFlight: 300, at: at(20_000)) }
+        #expect(isTime(pace, 300, inFlight: 300, 20_100))
     }
 
     /// Whether commands of 300 bytes become an entry, after a group's entry at 10 ms.
     private func isTime(after group: Int, _ commands: Int, isCommitted: Bool = true, _ now: UInt64) -> Bool {
         var pace = BatchPace()
-        pace.proposed(commands: group, underWay: group * 300, at: at(10_000))
+        pace.proposed(commands: group, inFlight: group * 300, at: at(10_000))
         return pace.isTime(
-            for: (commands, commands * 300), underWay: isCommitted ? 0 : group * 300, limit: 100_000, isDiskIdle: true,
+            for: (commands, commands * 300), inFlight: isCommitted ? 0 : group * 300, limit: 100_000, isDiskIdle: true,
             now: at(now))
     }
 
@@ -70,11 +70,11 @@ struct BatchPaceTests {
     @Test("The last client of a group waits only once")
     func lastOfGroup() {
         var (pace, now, waits) = (BatchPace(), UInt64(10_000), 0)
-        pace.proposed(commands: 64, underWay: 20_000, at: at(now))
+        pace.proposed(commands: 64, inFlight: 20_000, at: at(now))
         for _ in 0..<100 {
             now += 500
-            if !isTime(pace, 300, underWay: 0, now) { (now, waits) = (now + 2_500, waits + 1) }
-            pace.proposed(commands: 1, underWay: 300, at: at(now))
+            if !isTime(pace, 300, inFlight: 0, now) { (now, waits) = (now + 2_500, waits + 1) }
+            pace.proposed(commands: 1, inFlight: 300, at: at(now))
         }
         #expect(waits == 1)
     }

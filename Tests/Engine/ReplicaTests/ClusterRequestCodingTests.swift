@@ -104,7 +104,7 @@ struct ClusterRequestCodingTests {
         let id = Self.member.id
         let refusals: [ClusterRefusal] =
             ([
-                .notReady, .underWay(LogIndex(7)), .transferring(to: id), .noChanges, .nothingToDo,
+                .notReady, .inFlight(LogIndex(7)), .transferring(to: id), .noChanges, .nothingToDo,
                 .unknownMember(NodeID(3)), .alreadyMember(id), .repeated(id), .nameTaken("d"), .addressTaken("a:1"),
                 .invalid(id, "its name is empty"), .noVoterLeft, .tooMany(8, limit: 7),
             ] as [ChangeRefusal]).map { $0.refusal(name) }

@@ -185,8 +185,8 @@ struct ClusterRequestTests {
     }
 
     @Test("Without a leader nothing was done; with one that does not answer nobody knows; both within the patience")
-    func patience() {
-        var world = World(3) { $0.clusterPatienceMilliseconds = 3_000 }
+    func timeout() {
+        var world = World(3) { $0.clusterTimeoutMilliseconds = 3_000 }
         let leader = world.elect()
         let i = world.followers[0]
         world.isolate(i)

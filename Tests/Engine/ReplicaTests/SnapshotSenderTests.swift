@@ -6,7 +6,7 @@ import Testing
 @Suite("Sending snapshots: window, pace and going on")
 struct SnapshotSenderTests {
     private static let pace = SnapshotSender.Pace(
-        pieceBytes: 1_000, bytesPerSecond: 100_000, window: 4, patienceMilliseconds: 5_000)
+        pieceBytes: 1_000, bytesPerSecond: 100_000, window: 4, answerTimeoutMilliseconds: 5_000)
     private static let place = SnapshotPlaceInLog(index: LogIndex(50), term: Term(2))
     private let peer = NodeID(2)
 
@@ -58,7 +58,7 @@ struct SnapshotSenderTests {
     func slowLink() {
         var exchange = SnapshotSender()
         let pace = SnapshotSender.Pace(
-            pieceBytes: 512 << 10, bytesPerSecond: 16 << 20, window: 4, patienceMilliseconds: 5_000)
+            pieceBytes: 512 << 10, bytesPerSecond: 16 << 20, window: 4, answerTimeoutMilliseconds: 5_000)
         _ = exchange.begin(to: peer, Self.place, now: time(1_000))
         let total: UInt64 = 1_000_000
         var (sent, has): (UInt64, UInt64) = (0, 0)
@@ -87,7 +87,7 @@ struct SnapshotSenderTests {
     func linkSlowsDown(bytesPerMillisecond slow: UInt64) {
         var exchange = SnapshotSender()
         let pace = SnapshotSender.Pace(
-            pieceBytes: 512 << 10, bytesPerSecond: 16 << 20, window: 4, patienceMilliseconds: 5_000)
+            pieceBytes: 512 << 10, bytesPerSecond: 16 << 20, window: 4, answerTimeoutMilliseconds: 5_000)
         let total: UInt64 = 1 << 30
         var (sent, has): (UInt64, UInt64) = (0, 0)
         var pieces: [(offset: UInt64, end: UInt64, arrives: UInt64)] = []
@@ -133,7 +133,7 @@ struct SnapshotSenderTests {
     }
 
     @Test("A stream that waits for the budget is not given up; one whose receiver is silent is")
-    func patience() {
+    func timeout() {
         var slow = Self.pace
         slow.bytesPerSecond = 100
         var exchange = begun()

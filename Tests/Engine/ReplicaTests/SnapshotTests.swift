@@ -123,7 +123,7 @@ struct SnapshotTests {
 
     @Test("Lost pieces are sent again")
     func lostPieces() {
-        var (world, leader, away) = behind { $0.snapshotPatienceMilliseconds = 1_000 }
+        var (world, leader, away) = behind { $0.snapshotTimeoutMilliseconds = 1_000 }
         world.restart(away)
         let loss = Loss { $0 % 3 == 0 }
         world.loses = { letter in
@@ -139,7 +139,7 @@ struct SnapshotTests {
 
     @Test("A receiver that restarts in the middle begins anew (scenario 22)")
     func restartsInTheMiddle() {
-        var (world, leader, away) = behind { $0.snapshotPatienceMilliseconds = 1_000 }
+        var (world, leader, away) = behind { $0.snapshotTimeoutMilliseconds = 1_000 }
         world.restart(away)
         let id = NodeID(UInt64(away + 1))
         let loss = Loss { $0 > 2 }
@@ -158,7 +158,7 @@ struct SnapshotTests {
 
     @Test("A receiver whose part survived its restart goes on from there (scenario 22, offset > 0)")
     func goesOnAfterRestart() {
-        var (world, leader, away) = behind { $0.snapshotPatienceMilliseconds = 1_000 }
+        var (world, leader, away) = behind { $0.snapshotTimeoutMilliseconds = 1_000 }
         world.servers[away].keepsPartialSnapshots = true
         world.restart(away)
         let id = NodeID(UInt64(away + 1))
@@ -184,7 +184,7 @@ struct SnapshotTests {
     @Test("A newer snapshot at the sender does not begin a broken stream anew")
     func newerSnapshot() {
         var (world, leader, away) = behind {
-            $0.snapshotPatienceMilliseconds = 1_000
+            $0.snapshotTimeoutMilliseconds = 1_000
             $0.trailingEntries = 30
         }
         world.servers[away].keepsPartialSnapshots = true
@@ -295,7 +295,7 @@ struct SnapshotTests {
     func othersGoOn() {
         var (world, leader, away) = behind {
             $0.snapshotBytesPerSecond = 600
-            $0.snapshotPatienceMilliseconds = 2_000
+            $0.snapshotTimeoutMilliseconds = 2_000
         }
         world.restart(away)
         let began = world.milliseconds
@@ -341,7 +341,7 @@ struct SnapshotTests {
 
     @Test("A stream without progress is given up, and begun again later")
     func givenUp() {
-        var (world, leader, away) = behind { $0.snapshotPatienceMilliseconds = 500 }
+        var (world, leader, away) = behind { $0.snapshotTimeoutMilliseconds = 500 }
         world.restart(away)
         world.loses = { $0.isPiece }
         world.run(milliseconds: 5_000)

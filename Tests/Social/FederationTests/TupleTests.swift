@@ -11,19 +11,19 @@ struct TupleTests {
 
     @Test("an act is read as it was written")
     func acts() {
-        var like = OutgoingAct(.like, by: "ada", id: 9, object: 7)
+        var like = OutboxEntry(.like, by: "ada", id: 9, object: 7)
         like.post = 5
-        #expect(OutgoingAct(stored(like.fields)) == like)
-        var accept = OutgoingAct(.accept, by: "ada", isByServer: true, id: 9, object: 8)
+        #expect(OutboxEntry(stored(like.fields)) == like)
+        var accept = OutboxEntry(.accept, by: "ada", isByServer: true, id: 9, object: 8)
         (accept.to, accept.uri) = (["bea@b.example"], "https://b.example/f/1")
-        #expect(OutgoingAct(stored(accept.fields)) == accept)
+        #expect(OutboxEntry(stored(accept.fields)) == accept)
         #expect(accept.fields[0] == .string(Credential.serverName))
     }
 
-    @Test("users cannot write acts that only servers may write", arguments: OutgoingAct.Action.allCases)
-    func forged(_ action: OutgoingAct.Action) {
-        let fields = OutgoingAct(action, by: "ada", object: 7).fields
-        #expect((OutgoingAct(stored(fields)) == nil) == action.isForServers)
+    @Test("users cannot write acts that only servers may write", arguments: OutboxEntry.Action.allCases)
+    func forged(_ action: OutboxEntry.Action) {
+        let fields = OutboxEntry(action, by: "ada", object: 7).fields
+        #expect((OutboxEntry(stored(fields)) == nil) == action.isForServers)
     }
 
     @Test("records are read as they were written, and not as each other")

@@ -214,7 +214,7 @@ struct BackupTests {
     func hungDownload() async throws {
         let (store, blog) = (CountedBackups(), TestMicroblog().microblog)
         let service = BackupService(
-            database: blog.database, site: blog.site, store: store, patience: .milliseconds(1))
+            database: blog.database, site: blog.site, store: store, timeout: .milliseconds(1))
         store.hangs.withLock { $0 = true }
         await expectProblem(.outOfOrder) { _ = try await service.archive("x") }
     }

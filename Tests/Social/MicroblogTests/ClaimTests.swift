@@ -103,12 +103,12 @@ struct ClaimTests {
     /// Runs `whenFree`, and returns the times in seconds at which it was this server's turn to do the work.
     /// - answers: the results of the work, one after the other.
     private func turns(
-        _ test: TestMicroblog, after servers: Int = 0, within patience: Int = 60, answers: [Bool] = [true]
+        _ test: TestMicroblog, after servers: Int = 0, within timeout: Int = 60, answers: [Bool] = [true]
     ) async -> [Int] {
         let clock = JumpingClock(test.store)
         var (times, answers) = ([Int](), answers[...])
         await claims(test).own.whenFree(
-            after: servers, every: .seconds(5), within: .seconds(patience), by: clock
+            after: servers, every: .seconds(5), within: .seconds(timeout), by: clock
         ) {
             times.append(clock.seconds)
             return answers.popFirst() ?? true
@@ -135,7 +135,7 @@ struct ClaimTests {
     }
 
     @Test("Work that failed is tried again less and less often, until the patience ends")
-    func patience() async throws {
+    func timeout() async throws {
         #expect(await turns(TestMicroblog(), answers: [false, false, true]) == [0, 5, 15])
         let never = Array(repeating: false, count: 100)
         #expect(await turns(TestMicroblog(), within: 80, answers: never) == [0, 5, 15, 30, 50, 70])

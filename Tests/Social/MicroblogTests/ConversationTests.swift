@@ -44,7 +44,7 @@ struct ConversationTests {
             state.posts[time << 16] = PostTable.Place(author: author, topic: PostTable.noTopic)
             guard time > 1 else { continue }
             let reply = Fact.reply(by: "mallory", post: time << 16, to: (time - 1) << 16, author: "mallory")
-            state.change(reply, time << 16 + 1, isThere: true)
+            state.change(reply, time << 16 + 1, isPresent: true)
         }
         let roots = [length - 1, length].map { post in
             var known: [UInt64: UInt64] = [:]
@@ -162,11 +162,11 @@ struct ConversationTests {
         post.limited = LimitedPost(tuple: post.id, visibility: .direct, audience: ["ann"])
         state.add(post)
         #expect(state.conversationNews(for: "ann").unread == 1)
-        state.changeRights(by: 1, [TopicRight.isPrivate, "board"], isThere: true)
+        state.changeRights(by: 1, [TopicRight.isPrivate, "board"], isPresent: true)
         #expect(state.conversationNews(for: "ann").unread == 0)
-        state.changeRights(by: 2, [TopicRight.reader, "board", "ann"], isThere: true)
+        state.changeRights(by: 2, [TopicRight.reader, "board", "ann"], isPresent: true)
         #expect(state.conversationNews(for: "ann").unread == 1)
-        state.change(.block(by: "bob", "ann"), 3, isThere: true)
+        state.change(.block(by: "bob", "ann"), 3, isPresent: true)
         #expect(state.conversationNews(for: "ann").unread == 0)
         let ann = Account(id: TupleID(4), name: "ann", role: .moderator)
         state.add(StoredTuple(id: ann.id, tuple: Tuple(ann.fields)))

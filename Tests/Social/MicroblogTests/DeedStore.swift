@@ -3,7 +3,7 @@ import Synchronization
 import Testing
 import TupleSpace
 
-/// A store that reports a fault when a transaction changes public data and names no `PublicDeed`. Other servers would not learn of such a change.
+/// A store that reports a fault when a transaction changes public data and names no `LocalAction`. Other servers would not learn of such a change.
 /// `TestMicroblog` uses it, so all tests check this.
 struct DeedStore: SharedTupleStore, TupleStoreWrapper {
     private static let publicSpaces: Set = [
@@ -32,22 +32,22 @@ struct DeedStore: SharedTupleStore, TupleStoreWrapper {
     func perform(
         _ operation: TupleSpace.Operation, key: IdempotencyKey?
     ) async throws(Failure) -> (reply: Reply, position: Position) {
-        if case .statement(let transaction) = operation, PublicDeed.current == nil {
+        if case .statement(let transaction) = operation, LocalAction.current == nil {
             let changed = transaction.alternatives.flatMap(\.changedSpaces).filter(Self.publicSpaces.contains)
             if !changed.isEmpty { Issue.record("A transaction changes \(changed) and names no public deed.") }
         }
         let done = try await base.perform(operation, key: key)
-        if case .statement(_, let results) = done.reply, let deed = PublicDeed.current { deeds.add(deed, results) }
+        if case .statement(_, let results) = done.reply, let deed = LocalAction.current { deeds.add(deed, results) }
         return done
     }
 }
 
 /// The deeds of successful transactions, without those of which nobody learns.
 final class DoneDeeds: Sendable {
-    private let deeds = Mutex<[PublicDeed]>([])
+    private let deeds = Mutex<[LocalAction]>([])
 
     /// - results: those of the guard and the steps. They have the id of a new post.
-    fileprivate func add(_ deed: PublicDeed, _ results: [Reply]) {
+    fileprivate func add(_ deed: LocalAction, _ results: [Reply]) {
         guard deed != .nothing else { return }
         var deed = deed
         if case .post(.id(let step)) = deed, results.indices.contains(step), case .written(let id, _) = results[step] {
@@ -57,7 +57,7 @@ final class DoneDeeds: Sendable {
     }
 
     /// Returns the deeds since the last call.
-    func take() -> [PublicDeed] {
+    func take() -> [LocalAction] {
         deeds.withLock { deeds in
             defer { deeds = [] }
             return deeds
@@ -95,7 +95,7 @@ extension Transaction.Alternative {
 }
 
 @Suite("Public deeds")
-struct PublicDeedTests {
+struct LocalActionTests {
     @Test("A public change without a deed is a fault", arguments: [BlogSpaces.posts, BlogSpaces.accounts])
     func unnamed(_ space: String) async throws {
         let database = TestMicroblog().microblog.database
@@ -141,7 +141,7 @@ struct PublicDeedTests {
             let (bob, carol) = (try await test.signIn("bob"), try await test.signIn("carol"))
             let post = try await blog.posts.post(.init(message: "hi"), as: bob)
             _ = test.deeds.take()
-            for (mark, deed) in [(Mark.favourite, PublicDeed.like(post)), (.boost, .boost(post))] {
+            for (mark, deed) in [(Mark.favourite, LocalAction.like(post)), (.boost, .boost(post))] {
                 for isSet in [true, true, false, false] { try await blog.posts.mark(post, mark, isSet, as: carol) }
                 #expect(test.deeds.take() == [deed, .undo(deed)])
             }
@@ -150,7 +150,7 @@ struct PublicDeedTests {
             try await blog.posts.edit(post, "hello", PostDetails(), as: bob)
             try await blog.posts.delete(post, canUndo: true, as: bob)
             try await blog.posts.restore(post, as: bob)
-            let deletion = PublicDeed.delete(post, by: "bob")
+            let deletion = LocalAction.delete(post, by: "bob")
             #expect(test.deeds.take() == [.edit(post), deletion, .undo(deletion)])
 
             // Programs can write a follow twice.

@@ -144,14 +144,14 @@ struct FollowRequestTests {
         var state = beginning
         let follow = Fact.follow(by: "ann", "bob")
         _ = state.apply(event(10, follow.fields, in: follow.space))
-        _ = state.apply(event(10, follow.fields, in: follow.space, isThere: false))
+        _ = state.apply(event(10, follow.fields, in: follow.space, isPresent: false))
         let approval = PersonalRecord(.approvesFollowers, by: "bob", [.bool(true)])
         _ = state.apply(event(20, approval.fields, in: BlogSpaces.own))
         var returned = event(10, follow.fields, in: follow.space)
         returned.kind = .giveBack
         _ = state.apply(returned)
         #expect(state.followers["bob"] == nil && state.requests.inOldTuples == [10])
-        _ = state.apply(event(10, follow.fields, in: follow.space, isThere: false))
+        _ = state.apply(event(10, follow.fields, in: follow.space, isPresent: false))
         _ = state.apply(event(30, follow.fields, in: follow.space))
         #expect(state.requests.inOldTuples.isEmpty && state.hasAsked("ann", toFollow: "bob"))
     }
@@ -174,9 +174,9 @@ struct FollowRequestTests {
         return state
     }
 
-    private func event(_ id: UInt64, _ fields: [Value], in space: String, isThere: Bool = true) -> Event {
+    private func event(_ id: UInt64, _ fields: [Value], in space: String, isPresent: Bool = true) -> Event {
         Event(
-            position: Position(index: 0, ordinal: 0), kind: isThere ? .write : .take, space: space,
+            position: Position(index: 0, ordinal: 0), kind: isPresent ? .write : .take, space: space,
             tuple: StoredTuple(id: TupleID(id), tuple: Tuple(fields)), caller: "")
     }
 
@@ -225,7 +225,7 @@ struct FollowRequestTests {
             guard Int.random(in: 0..<3, using: &random) > 0 else { continue }
             let gone = UInt64.random(in: 100...id, using: &random)
             guard let former = left.removeValue(forKey: gone) else { continue }
-            streams[former.space, default: []].append(event(gone, former.fields, in: former.space, isThere: false))
+            streams[former.space, default: []].append(event(gone, former.fields, in: former.space, isPresent: false))
         }
         var old = beginning
         while let space = streams.keys.sorted().randomElement(using: &random) {
@@ -240,7 +240,7 @@ struct FollowRequestTests {
             }
         }
         for (old, new) in zip(view(old), view(new)) { #expect(old == new) }
-        for (id, tuple) in left { _ = old.apply(event(id, tuple.fields, in: tuple.space, isThere: false)) }
+        for (id, tuple) in left { _ = old.apply(event(id, tuple.fields, in: tuple.space, isPresent: false)) }
         #expect(old.followers.isEmpty && old.requests.waiting.isEmpty && old.requests.asked.isEmpty)
         #expect(old.repeated.isEmpty)
     }
@@ -248,7 +248,7 @@ struct FollowRequestTests {
     @Test("before federation, a program whose name has an @ is followed as before")
     func programs() {
         var state = BlogIndex.State()
-        state.change(.follow(by: "ann", "bot@machine"), 7, isThere: true)
+        state.change(.follow(by: "ann", "bot@machine"), 7, isPresent: true)
         #expect(state.person("ann")?.following["bot@machine"] == 7)
         let setting = FederationSetting(.on, at: "https://blog.example").fields
         _ = state.apply(event(9, setting, in: BlogSpaces.settings))

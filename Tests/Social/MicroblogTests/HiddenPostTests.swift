@@ -59,7 +59,7 @@ struct HiddenPostTests {
                     _ = try await other.posts.usualVisibility(answering: post, as: carol)
                 }
                 store.gate.open(true)
-                try await eventually("it has heard of it") { other.index.read { $0.isThere(post.rawValue) } }
+                try await eventually("it has heard of it") { other.index.read { $0.isPresent(post.rawValue) } }
                 #expect(try await other.posts.usualVisibility(answering: post, as: carol) == .direct)
             }
         }

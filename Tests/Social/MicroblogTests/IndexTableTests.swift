@@ -28,14 +28,14 @@ struct IndexTableTests {
     @Test("is what the tuples said, and leaves nothing behind")
     func roundTrip() {
         var state = BlogIndex.State()
-        for (id, fact) in zip(UInt64(100)..., facts) { state.change(fact, id, isThere: true) }
+        for (id, fact) in zip(UInt64(100)..., facts) { state.change(fact, id, isPresent: true) }
         for (id, fact) in zip(UInt64(100)..., facts) {
             #expect(state.facts[id] == fact)
             let (last, expected) = (state.facts[id]?.fields.last, fact.fields.last)
             #expect(last.map { Array("\($0)".utf8) } == expected.map { Array("\($0)".utf8) })
         }
         #expect(state.facts.edits(by: "ann").map(\.message) == ["before"] && state.facts.edits(by: "bob").isEmpty)
-        for (id, fact) in zip(UInt64(100)..., facts) { state.change(fact, id, isThere: false) }
+        for (id, fact) in zip(UInt64(100)..., facts) { state.change(fact, id, isPresent: false) }
         #expect(zip(UInt64(100)..., facts).allSatisfy { state.facts[$0.0] == nil })
         #expect(state.marks.isEmpty && state.quotes.isEmpty && state.followers.isEmpty)
     }
@@ -51,7 +51,7 @@ struct IndexTableTests {
             state.add(post)
             let known = state.limited[number]
             #expect(known?.tuple == 50 + number && known?.visibility == visibility && known?.audience == ["bob"])
-            #expect(known?.topic == "tea" && known?.details == post.limited?.details && known?.isOld == false)
+            #expect(known?.topic == "tea" && known?.details == post.limited?.details && known?.isBackfilled == false)
         }
         #expect(state.limited.open(inTopic: "tea") == [1, 2] && state.limited.open(inTopic: "coffee").isEmpty)
         #expect(state.limited.removeValue(forKey: 2)?.details == details && state.limited[2] == nil)
@@ -62,18 +62,18 @@ struct IndexTableTests {
     func marks() {
         var marks = MarkTable()
         for (id, person) in [(10, 1), (11, 2), (12, 1)] as [(UInt64, Int32)] {
-            marks.set(.favourite, id, by: person, on: 5, isThere: true)
-            marks.set(.boost, id + 10, by: person, on: 6, isThere: true)
+            marks.set(.favourite, id, by: person, on: 5, isPresent: true)
+            marks.set(.boost, id + 10, by: person, on: 6, isPresent: true)
         }
-        marks.set(answer: 30, to: 5, isThere: true)
-        marks.set(answer: 31, to: 5, isThere: true)
+        marks.set(answer: 30, to: 5, isPresent: true)
+        marks.set(answer: 31, to: 5, isPresent: true)
         #expect(
             marks.count(.favourite, on: 5) == 2 && marks.count(.boost, on: 5) == 0 && marks.count(.answer, on: 5) == 2)
         #expect(marks.all(.favourite, on: 5).map(\.id) == [12, 11])
         // The earlier tuple goes, and the mark stays.
-        marks.set(.favourite, 10, by: 1, on: 5, isThere: false)
+        marks.set(.favourite, 10, by: 1, on: 5, isPresent: false)
         #expect(marks.id(of: .favourite, by: 1, on: 5) == 12)
-        marks.set(.favourite, 12, by: 1, on: 5, isThere: false)
+        marks.set(.favourite, 12, by: 1, on: 5, isPresent: false)
         #expect(marks.id(of: .favourite, by: 1, on: 5) == nil)
         var answers: [UInt64] = []
         marks.forEachAnswer(to: 5, below: 31, newestFirst: true) { answer in
@@ -86,8 +86,8 @@ struct IndexTableTests {
     @Test("does not look at all edits of a post for its other claims")
     func edits() {
         var marks = MarkTable()
-        marks.set(.details, 10, by: 1, on: 5, isThere: true)
-        for id in UInt64(11)...2_000 { marks.set(.edit, id, by: 1, on: 5, isThere: true) }
+        marks.set(.details, 10, by: 1, on: 5, isPresent: true)
+        for id in UInt64(11)...2_000 { marks.set(.edit, id, by: 1, on: 5, isPresent: true) }
         var claims: [UInt64] = []
         marks.forEachClaim(by: 1, on: 5) { _, id in claims.append(id) }
         #expect(claims == [10, 2_000])
@@ -106,10 +106,10 @@ struct LongListShareTests {
             state.add(Post(id: TupleID(last << 16), user: author, topic: "tea", message: "hi"))
             guard let parent else { return last << 16 }
             let reply = Fact.reply(by: author, post: last << 16, to: parent, author: "bob")
-            state.change(reply, last << 16 + 1, isThere: true)
+            state.change(reply, last << 16 + 1, isPresent: true)
             return last << 16
         }
-        state.change(.mute(by: "carol", "mallory"), 1, isThere: true)
+        state.change(.mute(by: "carol", "mallory"), 1, isPresent: true)
         let post = add("bob", to: nil)
         let answers = (0..<3).map { _ in add("bob", to: post) }
         for answer in answers { for _ in 0..<1_500 { _ = add("mallory", to: answer) } }
@@ -134,7 +134,7 @@ struct LongListShareTests {
                 state.add(post)
                 guard number > 1 else { continue }
                 let reply = Fact.reply(by: author, post: number << 16, to: (number - 1) << 16, author: other)
-                state.change(reply, number << 16 + 1, isThere: true)
+                state.change(reply, number << 16 + 1, isPresent: true)
             }
         }
         let talks = index.conversations(of: "ann", StatusPage())
@@ -148,10 +148,10 @@ struct LongListShareTests {
         var state = BlogIndex.State()
         let hour: UInt64 = 3_600_000 << 16
         func boost(_ post: UInt64, by name: AccountName, at time: UInt64) {
-            state.change(.boost(by: name, post: post, author: "mallory"), time, isThere: true)
+            state.change(.boost(by: name, post: post, author: "mallory"), time, isPresent: true)
         }
         for (id, name) in zip(UInt64(1)..., ["ann", "bob", "eve"] as [AccountName]) {
-            state.change(.follow(by: "carol", name), id, isThere: true)
+            state.change(.follow(by: "carol", name), id, isPresent: true)
         }
         state.add(Post(id: TupleID(hour), user: "mallory", topic: "tea", message: "far away"))
         // Carol does not follow Dan.

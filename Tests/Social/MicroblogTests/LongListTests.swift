@@ -47,16 +47,16 @@ struct LongListTests {
         var (random, state) = (SeededGenerator(state: seed), BlogIndex.State())
         let names = (0..<80).map { AccountName("user\($0)") }
         for (number, name) in zip(UInt64(1)..., names) where number % 8 > 0 {
-            state.change(.follow(by: "ann", name), number, isThere: true)
+            state.change(.follow(by: "ann", name), number, isPresent: true)
         }
-        state.change(.mute(by: "ann", names[9]), 100, isThere: true)
+        state.change(.mute(by: "ann", names[9]), 100, isPresent: true)
         var told: [(id: UInt64, by: AccountName)] = []
         for step in UInt64(200)..<1_200 {
             // Few of those who write in the middle are followed.
             let name = (500..<800).contains(step) ? names[8] : names.randomElement(using: &random) ?? "ann"
             let boosted = told.randomElement(using: &random)
             if let boosted, state.posts[boosted.id] != nil, Bool.random(using: &random) {
-                state.change(.boost(by: name, post: boosted.id, author: boosted.by), step << 16, isThere: true)
+                state.change(.boost(by: name, post: boosted.id, author: boosted.by), step << 16, isPresent: true)
             } else {
                 state.add(Post(id: TupleID(step << 16), user: name, topic: "tea", message: "hi"))
             }

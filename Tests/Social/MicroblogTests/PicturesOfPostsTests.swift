@@ -108,10 +108,10 @@ struct PicturesOfPostsTests {
                 _ = try await blog.posts.post(draft, as: carol, key: key)
             }
             await test.letLooseImagesGo()
-            let isThere = try await [
+            let isPresent = try await [
                 blog.pictures.image(images[0].id) != nil, blog.pictures.image(images[1].id) != nil,
             ]
-            #expect(isThere == [true, false])
+            #expect(isPresent == [true, false])
         }
     }
 }

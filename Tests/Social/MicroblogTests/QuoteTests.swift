@@ -126,7 +126,7 @@ struct QuoteTests {
             try await blog.posts.setQuotePolicy(.nobody, of: post, as: bob)
             let fact = Fact.quotePolicy(by: "bob", post: post.rawValue, .nobody)
             let tuple = try #require(blog.index.read { $0.claims(of: post.rawValue)?.quoteTuples.policy })
-            blog.index.change { $0.change(fact, tuple, isThere: false) }
+            blog.index.change { $0.change(fact, tuple, isPresent: false) }
             await expectRefusal("does not let others", post)
             #expect(try await self.quote(quote, for: nil, blog)?.state == .accepted)
 

@@ -60,16 +60,16 @@ struct RepeatedTupleTests {
         var (random, old, left) = (SeededGenerator(state: seed), beginning, [UInt64: Fact]())
         for id in UInt64(100)..<500 {
             let fact = anyFact(&random)
-            old.change(fact, id, isThere: true)
+            old.change(fact, id, isPresent: true)
             left[id] = fact
             let gone = UInt64.random(in: 100...id, using: &random)
-            if let fact = left.removeValue(forKey: gone) { old.change(fact, gone, isThere: false) }
+            if let fact = left.removeValue(forKey: gone) { old.change(fact, gone, isPresent: false) }
         }
         var new = beginning
-        for (id, fact) in left.sorted(by: { $0.key < $1.key }) { new.change(fact, id, isThere: true) }
+        for (id, fact) in left.sorted(by: { $0.key < $1.key }) { new.change(fact, id, isPresent: true) }
         for post in Self.posts { #expect(view(post, in: old) == view(post, in: new)) }
         #expect(old.picturedPosts == new.picturedPosts && old.allAnswers.count == new.allAnswers.count)
-        for (id, fact) in left { old.change(fact, id, isThere: false) }
+        for (id, fact) in left { old.change(fact, id, isPresent: false) }
         #expect(old.marks.isEmpty && old.quotes.isEmpty && old.picturedPosts.isEmpty && old.allAnswers.isEmpty)
     }
 }

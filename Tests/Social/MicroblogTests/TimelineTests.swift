@@ -31,9 +31,9 @@ struct TimelineTests {
             // What streams tell is what the timeline has.
             let home = Set(try await blog.timelines.statuses(.home, StatusPage(), for: "alice").statuses.map(\.id))
             for status in try await blog.timelines.statuses(.everything, StatusPage(), for: nil).statuses {
-                let isThere = blog.timelines.isAtHome(status.id, by: status.account.name, for: "alice")
+                let isPresent = blog.timelines.isAtHome(status.id, by: status.account.name, for: "alice")
                 // Passed on, it is there as that.
-                #expect(isThere == home.contains(status.id), "\(status.original.post.message)")
+                #expect(isPresent == home.contains(status.id), "\(status.original.post.message)")
             }
             try await blog.relationships.relate("bob", .mute, true, as: alice)
             #expect(

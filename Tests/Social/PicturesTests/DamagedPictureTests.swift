@@ -10,7 +10,7 @@ struct DamagedPictureTests {
 
     /// Whether libvips can decode the whole picture.
     private func decodes(_ picture: PictureVersion) throws -> Bool {
-        guard VipsImage.isThere else { return true }
+        guard VipsImage.isPresent else { return true }
         return try picture.bytes.withUnsafeBytes { bytes in
             let header = try VipsImage(bytes)
             let image = try? header.thumbnail(
@@ -75,7 +75,7 @@ struct DamagedPictureTests {
 
     /// The decoders of HEIC and AVIF only get files that were cut: they may crash, for which `PictureProcessor` has processes.
     @Test(
-        "what libvips makes of damaged files is whole", .enabled(if: VipsImage.isThere),
+        "what libvips makes of damaged files is whole", .enabled(if: VipsImage.isPresent),
         arguments: Sample.allCases.filter { $0 != .large })
     func damagedWithLibrary(sample: Sample) throws {
         let file = try sample.bytes

@@ -81,7 +81,7 @@ struct PictureProcessTests {
 
     @Test("few are looked at at once, the others wait in turn, and not too many")
     func turns() async throws {
-        let turns = Turns(1, waiting: 2)
+        let turns = ConcurrencyLimit(1, waiting: 2)
         let (order, source) = AsyncStream.makeStream(of: Int.self)
         let (gate, opener) = AsyncStream.makeStream(of: Void.self)
         let first = Task {

@@ -5,7 +5,7 @@ import Testing
 @testable import Pictures
 
 /// Where libvips is missing there is nothing to be tested.
-@Suite("What becomes of a picture", .enabled(if: VipsImage.isThere))
+@Suite("What becomes of a picture", .enabled(if: VipsImage.isPresent))
 struct PictureWorkTests {
     private func make(_ sample: Sample, _ request: PictureRequest = PictureRequest(.post)) throws -> ProcessedPicture {
         try PictureWork.run(sample.bytes, request)

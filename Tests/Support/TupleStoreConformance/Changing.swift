@@ -9,14 +9,14 @@ extension TupleStoreConformance {
             try suite.require(events.map(\.kind), equals: [.write, .expire], "the kinds of events")
             try suite.require(events[1].tuple.id, equals: written.id, "what expired")
             try await suite.expectCount(0, template(.any), space, store)
-            let renewed = try await store.renew(written.id, in: space, lease: .milliseconds(1_000)).isThere
+            let renewed = try await store.renew(written.id, in: space, lease: .milliseconds(1_000)).isPresent
             try suite.require(!renewed, "a lease was renewed after its end")
         },
         Check(name: "a renewed lease ends so long after its renewal, or never") { suite, store, space in
             let written = try await store.write(tuple(.int(1)), to: space, lease: 60_000, key: nil)
             let short = try await store.write(tuple(.int(2)), to: space, lease: 60_000, key: nil)
             for (id, lease) in [(written.id, Timeout.forever), (short.id, .milliseconds(200))] {
-                let renewed = try await store.renew(id, in: space, lease: lease).isThere
+                let renewed = try await store.renew(id, in: space, lease: lease).isPresent
                 try suite.require(renewed, "a lease that runs was not renewed")
             }
             try await suite.eventually("the other tuple went") {

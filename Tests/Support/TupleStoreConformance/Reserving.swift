@@ -7,10 +7,10 @@ extension TupleStoreConformance {
             let reserved = try await suite.reserve(template(.any), space, store, 60_000)
             try suite.require(reserved.stored.id, equals: written.id, "what was reserved")
             try await suite.expectCount(0, template(.any), space, store)
-            try suite.require(try await store.complete(reserved.reservation).isThere, "the reservation is not there")
-            let again = try await store.complete(reserved.reservation).isThere
+            try suite.require(try await store.complete(reserved.reservation).isPresent, "the reservation is not there")
+            let again = try await store.complete(reserved.reservation).isPresent
             try suite.require(!again, "a reservation was completed twice")
-            let released = try await store.release(reserved.reservation).isThere
+            let released = try await store.release(reserved.reservation).isPresent
             try suite.require(!released, "a completed reservation was released")
             try await suite.expectCount(0, template(.any), space, store)
         },
@@ -20,7 +20,7 @@ extension TupleStoreConformance {
             let first = try await suite.reserve(template(.any), space, store, 60_000)
             let second = try await suite.reserve(template(.any), space, store, 300)
             try suite.require(second.reservation > first.reservation, "a later reservation has a lower number")
-            try suite.require(try await store.release(first.reservation).isThere, "it was not released")
+            try suite.require(try await store.release(first.reservation).isPresent, "it was not released")
             let oldest = try await store.read(
                 template(.any), from: space, timeout: .none, consistency: .linearizable
             ).tuple
@@ -28,7 +28,7 @@ extension TupleStoreConformance {
             try await suite.eventually("the second returned") {
                 try await store.count(template(.any), in: space, consistency: .linearizable).count == 3
             }
-            let late = try await store.complete(second.reservation).isThere
+            let late = try await store.complete(second.reservation).isPresent
             try suite.require(!late, "a reservation was completed after its end")
             try await suite.expectCount(3, template(.any), space, store)
         },
@@ -36,7 +36,7 @@ extension TupleStoreConformance {
             _ = try await store.write(tuple(.int(1)), to: space, key: nil)
             var reserved = try await suite.reserve(template(.any), space, store, 2_000)
             var lasts = UInt64(2_000)
-            while try await !store.extend(reserved.reservation, milliseconds: 60_000).isThere {
+            while try await !store.extend(reserved.reservation, milliseconds: 60_000).isPresent {
                 // A busy machine may need longer than that.
                 try suite.require(lasts == 2_000, "the reservation is not there")
                 lasts = 10_000
@@ -44,7 +44,7 @@ extension TupleStoreConformance {
             }
             try await Task.sleep(for: .milliseconds(lasts + 300))
             try await suite.expectCount(0, template(.any), space, store)
-            try suite.require(try await store.complete(reserved.reservation).isThere, "the reservation is over")
+            try suite.require(try await store.complete(reserved.reservation).isPresent, "the reservation is over")
         },
         Check(name: "who waits to reserve gets what comes, once under a key") { suite, store, space in
             let key = IdempotencyKey(key: space + " reserve", digest: [1])
@@ -57,7 +57,7 @@ extension TupleStoreConformance {
             let nothing = try await store.reserve(template(.any), from: space, for: 1_000).reserved
             try suite.require(nothing == nil, "a reserved tuple was reserved again")
             guard let reserved else { throw Violation(description: "who waited got nothing") }
-            try suite.require(try await store.complete(reserved.reservation).isThere, "the reservation is not there")
+            try suite.require(try await store.complete(reserved.reservation).isPresent, "the reservation is not there")
             try await suite.expectFailure(.malformed) {
                 _ = try await store.reserve(
                     template(.any), from: space, for: Limits.reservationMilliseconds + 1)

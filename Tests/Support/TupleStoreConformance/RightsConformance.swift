@@ -174,7 +174,7 @@ public struct RightsConformance: Sendable {
             }
             try await run.expectFailure(.notAllowed) { _ = try await bob.complete(reserved.reservation) }
             try await run.expectFailure(.notAllowed) { _ = try await bob.release(reserved.reservation) }
-            try run.require(try await alice.complete(reserved.reservation).isThere, "the reservation is over")
+            try run.require(try await alice.complete(reserved.reservation).isPresent, "the reservation is over")
         },
         Check(name: "events name who did it") { run in
             let alice = try await run.user("alice")

@@ -22,8 +22,8 @@ struct OpenAPITests {
                 // What is described is there, and takes nothing else.
                 for method in ["GET", "POST", "PUT", "DELETE", "PATCH"] {
                     let reply = try await client.request(method, address)
-                    let isThere = operations[method.lowercased()] != nil
-                    #expect((reply.status != 405) == isThere, "\(method) \(path): \(reply.status)")
+                    let isPresent = operations[method.lowercased()] != nil
+                    #expect((reply.status != 405) == isPresent, "\(method) \(path): \(reply.status)")
                 }
             }
             let described = Set(

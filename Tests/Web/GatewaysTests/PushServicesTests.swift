@@ -78,11 +78,11 @@ struct PushServicesTests {
         "a postponed notification is gone only if a server looked for it several times, because it may have been cut off"
     )
     func missing() {
-        var pushes = PushesUnderWay()
+        var pushes = PushesInFlight()
         let (push, other) = (
             PostponedPush(of: "bob", to: TupleID(1), 2, due: 0), PostponedPush(of: "bob", to: TupleID(1), 3, due: 0)
         )
-        for _ in 1..<PushesUnderWay.looks { #expect(pushes.isGone(push) == false) }
+        for _ in 1..<PushesInFlight.looks { #expect(pushes.isGone(push) == false) }
         #expect(pushes.isGone(other) == false)
         #expect(pushes.isGone(push) == true)
     }

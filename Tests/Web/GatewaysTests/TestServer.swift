@@ -101,7 +101,7 @@ func withServer(
     var configuration = GatewayConfiguration(port: 0, heartbeat: heartbeat, stopTimeout: .seconds(30))
     // Whoever asks at once for what was written before finds it.
     if cluster.checks.allSatisfy(\.isOK), isWhole(store) { configuration.readyWithin = .seconds(60) }
-    configuration.legacyPatience = .seconds(60)
+    configuration.legacyTimeout = .seconds(60)
     configuration.setupSecret = "the secret"
     configuration.microblog.passwordRounds = 4
     configured(&configuration)

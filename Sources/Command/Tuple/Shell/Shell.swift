@@ -76,7 +76,7 @@ final class Shell {
 
     private enum Happening: Sendable {
         case interrupt
-        case cluster(isThere: Bool)
+        case cluster(isPresent: Bool)
         case end(Result<Void, any Error>)
     }
 
@@ -99,7 +99,7 @@ final class Shell {
             interrupts.listen(nil)
             lookout.cancel()
         }
-        var isThere = true
+        var isPresent = true
         for await happening in happenings {
             switch happening {
             case .end(.failure(let error)) where task.isCancelled && (error as? CLIError)?.exitCode == .notFound:
@@ -112,9 +112,9 @@ final class Shell {
                 task.cancel()
                 // The terminal has printed `^C`, so begin a new line.
                 if options.isTerminal { Terminal.line() }
-            case .cluster(isThere): break
+            case .cluster(isPresent): break
             case .cluster(let now):
-                isThere = now
+                isPresent = now
                 Terminal.complain(
                     now ? "the cluster answers again" : "the cluster does not answer; still trying (Ctrl-C gives up)")
             }
@@ -125,11 +125,11 @@ final class Shell {
     private static func lookOut(_ client: StarlingClient, _ happened: AsyncStream<Happening>.Continuation) async {
         while (try? await Task.sleep(for: lookEvery)) != nil {
             let impatience = Task {
-                if (try? await Task.sleep(for: lookEvery)) != nil { happened.yield(.cluster(isThere: false)) }
+                if (try? await Task.sleep(for: lookEvery)) != nil { happened.yield(.cluster(isPresent: false)) }
             }
             let status = try? await client.clusterStatus()
             impatience.cancel()
-            happened.yield(.cluster(isThere: status?.leader != nil))
+            happened.yield(.cluster(isPresent: status?.leader != nil))
         }
     }
 

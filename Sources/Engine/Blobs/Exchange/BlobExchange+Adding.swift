@@ -11,7 +11,7 @@ extension BlobExchange {
         /// The servers that have no room for the blob.
         var full: Set<NodeID> = []
         var offeredAt: MonotonicTime
-        var patienceEnds: MonotonicTime
+        var timeoutEnds: MonotonicTime
         var ends: MonotonicTime
     }
 
@@ -27,7 +27,7 @@ extension BlobExchange {
         }
         adding[id] = Adding(
             requests: [request], number: random.next(), holders: [own], offeredAt: now,
-            patienceEnds: now.advanced(byMilliseconds: settings.addingPatienceMilliseconds),
+            timeoutEnds: now.advanced(byMilliseconds: settings.addingTimeoutMilliseconds),
             ends: now.advanced(byMilliseconds: settings.longestAddingMilliseconds))
         offer(id)
         considerAdding(id)
@@ -57,7 +57,7 @@ extension BlobExchange {
 
     /// Notes that a server asks for a piece, so the blob spreads.
     mutating func isTaken(_ id: BlobID) {
-        adding[id]?.patienceEnds = now.advanced(byMilliseconds: settings.addingPatienceMilliseconds)
+        adding[id]?.timeoutEnds = now.advanced(byMilliseconds: settings.addingTimeoutMilliseconds)
     }
 
     mutating func considerAdding(_ id: BlobID) {
@@ -74,7 +74,7 @@ extension BlobExchange {
         guard !adding.isEmpty else { return }
         for id in adding.keys.sorted() {
             guard let adding = adding[id] else { continue }
-            if now >= min(adding.patienceEnds, adding.ends) {
+            if now >= min(adding.timeoutEnds, adding.ends) {
                 conclude(id, .failure(.noMajority(has: adding.holders.count, of: members.others.count + 1)))
             } else if now.since(adding.offeredAt) >= settings.offerMilliseconds * 1_000_000 {
                 offer(id)

@@ -85,10 +85,10 @@ extension BlobExchange {
         guard members.isOpen, !fetches.isEmpty || missing.count > 0 else { return }
         beginQuietFetches()
         let active = fetchOrder.prefix(Self.fetchesAtOnce)
-        var underWay: [NodeID: UInt64] = [:]
+        var inFlight: [NodeID: UInt64] = [:]
         for id in active {
             if let fetch = fetches[id], let source = fetch.source {
-                underWay[source, default: 0] += fetch.transfer.underWay
+                inFlight[source, default: 0] += fetch.transfer.inFlight
             }
         }
         for id in active {
@@ -99,10 +99,10 @@ extension BlobExchange {
             }
             fetches[id]?.source = source
             let line = lines[source] ?? BlobLine()
-            while underWay[source, default: 0] + line.pieceBytes <= line.window,
+            while inFlight[source, default: 0] + line.pieceBytes <= line.window,
                 let piece = fetches[id]?.transfer.takeNext(upTo: line.pieceBytes, at: now)
             {
-                underWay[source, default: 0] += piece.count
+                inFlight[source, default: 0] += piece.count
                 effects.append(.send(BlobMessage(id, .want(offset: piece.offset, count: piece.count)), to: source))
             }
         }
@@ -149,8 +149,8 @@ extension BlobExchange {
     mutating func reviewFetches() {
         for id in fetchOrder.prefix(Self.fetchesAtOnce) {
             guard let source = fetches[id]?.source else { continue }
-            let milliseconds = (lines[source] ?? BlobLine()).patience(atLeast: settings.answerMilliseconds)
-            switch fetches[id]?.transfer.patience(at: now, milliseconds: milliseconds) {
+            let milliseconds = (lines[source] ?? BlobLine()).timeout(atLeast: settings.answerMilliseconds)
+            switch fetches[id]?.transfer.verdict(at: now, milliseconds: milliseconds) {
             case .waits, nil: continue
             case .asksAgain: lines[source, default: BlobLine()].fellSilent()
             case .isOver:

@@ -22,5 +22,5 @@ struct BlobLine: Sendable {
     mutating func fellSilent() { window = Self.smallestPiece }
 
     /// How long to wait for an answer, in milliseconds.
-    func patience(atLeast least: UInt64) -> UInt64 { max(least, min(2 * took, 10_000)) }
+    func timeout(atLeast least: UInt64) -> UInt64 { max(least, min(2 * took, 10_000)) }
 }

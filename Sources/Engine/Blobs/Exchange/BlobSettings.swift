@@ -3,7 +3,7 @@ public struct BlobSettings: Sendable {
     /// A blob without references is deleted this long after it was last added or referred to.
     public var keptMilliseconds: UInt64 = 7_200_000
     /// Adding a blob fails if no server has taken any of it for this long, and after `longestAddingMilliseconds` in any case.
-    public var addingPatienceMilliseconds: UInt64 = 10_000
+    public var addingTimeoutMilliseconds: UInt64 = 10_000
     public var longestAddingMilliseconds: UInt64 = 300_000
     public var offerMilliseconds: UInt64 = 1_000
     /// The least time to wait for an answer. Then the question is repeated, and then another server is asked.

@@ -16,14 +16,14 @@ struct BlobTransfer: Sendable {
         case other
     }
 
-    enum Patience { case waits, asksAgain, isOver }
+    enum Verdict { case waits, asksAgain, isOver }
 
     private struct Question {
         var piece: Piece
         /// When the piece was asked for the first time.
         let askedAt: MonotonicTime
         /// Whether an answer may still come. If not, the piece has to be asked for again.
-        var isUnderWay = true
+        var isInFlight = true
     }
 
     /// The number of unanswered questions after which another server is asked.
@@ -44,13 +44,13 @@ struct BlobTransfer: Sendable {
     var hasBegun: Bool { total != nil }
     var isComplete: Bool { total == received }
     /// The number of bytes that were asked for and may still come.
-    var underWay: UInt64 { questions.reduce(0) { $0 + ($1.isUnderWay ? $1.piece.count : 0) } }
+    var inFlight: UInt64 { questions.reduce(0) { $0 + ($1.isInFlight ? $1.piece.count : 0) } }
 
     /// - Returns: the next piece to ask for. It counts as asked for from now on.
     mutating func takeNext(upTo count: UInt64, at now: MonotonicTime) -> Piece? {
         // The time for an answer begins with a question.
-        if underWay == 0 { heardAt = now }
-        if let place = questions.firstIndex(where: { !$0.isUnderWay }) { return askAgain(place, upTo: count) }
+        if inFlight == 0 { heardAt = now }
+        if let place = questions.firstIndex(where: { !$0.isInFlight }) { return askAgain(place, upTo: count) }
         // Ask for one piece at first, because its answer tells the size.
         guard total != nil || next == 0, next < total ?? .max else { return nil }
         let piece = Piece(offset: next, count: min(count, (total ?? .max) - next))
@@ -68,7 +68,7 @@ struct BlobTransfer: Sendable {
             questions.insert(rest, at: place + 1)
             questions[place].piece.count = count
         }
-        questions[place].isUnderWay = true
+        questions[place].isInFlight = true
         return questions[place].piece
     }
 
@@ -93,8 +93,8 @@ struct BlobTransfer: Sendable {
     }
 
     /// - Parameter milliseconds: how long the first answer may take. The next one may take twice as long.
-    mutating func patience(at now: MonotonicTime, milliseconds: UInt64) -> Patience {
-        guard underWay > 0, now.since(heardAt) >= (milliseconds << UInt64(repeated)) * 1_000_000 else { return .waits }
+    mutating func verdict(at now: MonotonicTime, milliseconds: UInt64) -> Verdict {
+        guard inFlight > 0, now.since(heardAt) >= (milliseconds << UInt64(repeated)) * 1_000_000 else { return .waits }
         let count = repeated + 1
         interrupt()
         (repeated, heardAt) = (count, now)
@@ -104,6 +104,6 @@ struct BlobTransfer: Sendable {
     /// No longer waits for pieces that are on their way. They are asked for again, perhaps from another server.
     mutating func interrupt() {
         repeated = 0
-        for place in questions.indices { questions[place].isUnderWay = false }
+        for place in questions.indices { questions[place].isInFlight = false }
     }
 }

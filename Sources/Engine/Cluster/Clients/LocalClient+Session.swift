@@ -21,13 +21,13 @@ extension LocalClient {
 
     /// Makes a held take final, because the tuple has arrived.
     func acknowledge(_ take: CommandHeader) async {
-        let isThere = state.withLock { state in
+        let isPresent = state.withLock { state in
             guard state.session?.id == take.session else { return false }
             state.session?.acknowledge(take.sequence)
             return true
         }
         // The session has ended, which gave everything back.
-        guard isThere else { return }
+        guard isPresent else { return }
         _ = await withCheckedContinuation { continuation in
             settle(
                 Settlement(
@@ -125,7 +125,7 @@ extension LocalClient {
     private enum Opening {
         case over(Answer?)
         case begun(UInt64, SessionID)
-        case underWay
+        case inFlight
     }
 
     /// - Returns: nil once a session is open; otherwise the reason why there is none.
@@ -136,7 +136,7 @@ extension LocalClient {
                 if state.isClosed || state.isStopping { return .over(.stopping) }
                 if state.session != nil { return .over(nil) }
                 state.opening.append(continuation)
-                guard state.opening.count == 1 else { return .underWay }
+                guard state.opening.count == 1 else { return .inFlight }
                 let session = SessionID(.random(in: 1 ... .max))
                 let token = state.newToken()
                 state.waiting[token] = .opening(session)
@@ -144,7 +144,7 @@ extension LocalClient {
             }
             switch opening {
             case .over(let failure): continuation.resume(returning: failure)
-            case .underWay: break
+            case .inFlight: break
             case .begun(let token, let session):
                 let operation = Operation.openSession(timeoutMilliseconds: LocalClient.sessionTimeoutMilliseconds)
                 if !inbox.offer(.openSession(RequestToken(token), session, operation: LocalClient.encode(operation))) {

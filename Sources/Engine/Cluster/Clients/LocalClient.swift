@@ -167,13 +167,13 @@ final class LocalClient: Sendable {
     private func wait(_ token: UInt64, _ command: Command) async -> Answer {
         await withTaskCancellationHandler {
             await withCheckedContinuation { continuation in
-                let isThere = state.withLock { state in
+                let isPresent = state.withLock { state in
                     guard case .command? = state.waiting[token] else { return false }
                     state.waiting[token] = .command(command, continuation)
                     return true
                 }
                 // The client was closed meanwhile.
-                guard isThere else { return continuation.resume(returning: .stopping) }
+                guard isPresent else { return continuation.resume(returning: .stopping) }
                 if !inbox.offer(.command(RequestToken(token), command.header, operation: command.operation)) {
                     deliver(token, .queueFull)
                 }

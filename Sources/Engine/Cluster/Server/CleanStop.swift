@@ -49,7 +49,7 @@ struct CleanStop {
             enter(.answering, now)
             advance(&replica, isSessionOver: isSessionOver, now: now)
         case .answering:
-            guard replica.commandsUnderWay == 0 || isLate(CleanStop.answeringMilliseconds) else { return }
+            guard replica.commandsInFlight == 0 || isLate(CleanStop.answeringMilliseconds) else { return }
             enter(.over, now)
         case .over: break
         }

@@ -373,7 +373,7 @@ final class ReplicaThread<Files: FileSystem> {
         let newest = replica.newestSnapshotIndex
         for (token, request) in exports.ready(newest) { export(request, for: token) }
         for token in exports.late(now) {
-            let seconds = SnapshotExports.patienceMilliseconds / 1_000
+            let seconds = SnapshotExports.answerTimeoutMilliseconds / 1_000
             endpoint.requests.refuse(
                 token,
                 Failure(.busy, "no snapshot could be taken within \(seconds) seconds; this server's log says why"),

@@ -5,7 +5,7 @@ import WriteAheadLog
 
 extension Server {
     /// Asks the cluster to change its members or its leader, whether this server leads or not. It takes little longer than
-    /// `ReplicaSettings.clusterPatienceMilliseconds`.
+    /// `ReplicaSettings.clusterTimeoutMilliseconds`.
     public func request(_ request: ClusterRequest) async -> ClusterOutcome {
         await localClient.cluster(request)
     }

@@ -310,10 +310,10 @@ public final class Server: Sendable {
 
     /// Takes a snapshot of everything that this server has applied, and waits until its file is complete.
     /// - Returns: its log index; nil if there is none within the time.
-    public func saveSnapshot(within patience: Duration = .seconds(300)) async -> LogIndex? {
+    public func saveSnapshot(within timeout: Duration = .seconds(300)) async -> LogIndex? {
         guard let index = await ask({ $0.appliedIndex }) else { return nil }
         takeSnapshot()
-        let deadline = ContinuousClock.now + patience
+        let deadline = ContinuousClock.now + timeout
         while .now < deadline {
             if let newest = await ask({ $0.newestSnapshotIndex }), newest >= index { return newest }
             // The replica thread tells nobody when the file is complete. It answers in microseconds, and a backup takes longer than this pause.

@@ -4,7 +4,7 @@ import Replica
 
 /// Requests that wait for a snapshot with everything that was applied when they arrived. This is a pure value.
 struct SnapshotExports {
-    static let patienceMilliseconds: UInt64 = 300_000
+    static let answerTimeoutMilliseconds: UInt64 = 300_000
     /// The pause after a snapshot that could not be written, because the disk may be full for a while.
     static let retryMilliseconds: UInt64 = 5_000
 
@@ -27,7 +27,7 @@ struct SnapshotExports {
     mutating func wait(
         _ token: RequestToken, _ request: SnapshotPieceRequest, for index: LogIndex, at now: MonotonicTime
     ) {
-        let deadline = now.advanced(byMilliseconds: SnapshotExports.patienceMilliseconds)
+        let deadline = now.advanced(byMilliseconds: SnapshotExports.answerTimeoutMilliseconds)
         waiting.append(Waiting(token: token, request: request, index: index, deadline: deadline))
     }
 

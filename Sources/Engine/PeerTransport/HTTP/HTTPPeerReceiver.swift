@@ -53,11 +53,11 @@ final class HTTPPeerReceiver: ChannelDuplexHandler {
     }
 
     private func beat(_ context: ChannelHandlerContext) {
-        let patience =
+        let timeout =
             connection == nil
             ? listener.limits.handshakeTimeoutMilliseconds : listener.limits.heartbeatTimeoutMilliseconds
         // While this server does not read, it cannot hear the peer.
-        guard isReadHeld || NIODeadline.now() - lastHeard < .milliseconds(Int64(patience)) else {
+        guard isReadHeld || NIODeadline.now() - lastHeard < .milliseconds(Int64(timeout)) else {
             return context.close(promise: nil)
         }
         guard connection != nil, !isOver else { return }

@@ -78,9 +78,9 @@ final class HTTPPeerSender: ChannelDuplexHandler {
     }
 
     private func beat(_ context: ChannelHandlerContext) {
-        let patience =
+        let timeout =
             isEstablished ? lane.limits.heartbeatTimeoutMilliseconds : lane.limits.handshakeTimeoutMilliseconds
-        guard NIODeadline.now() - lastHeard < .milliseconds(Int64(patience)) else { return context.close(promise: nil) }
+        guard NIODeadline.now() - lastHeard < .milliseconds(Int64(timeout)) else { return context.close(promise: nil) }
         guard isEstablished else { return }
         if !hasWritten {
             let nothing = ByteBuffer(repeating: 0, count: PeerFrameStream.prefixByteCount)

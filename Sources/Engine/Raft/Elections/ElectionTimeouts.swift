@@ -68,7 +68,7 @@ struct Timing: Sendable {
     var slowing: (pace: UInt64, at: MonotonicTime)?
     /// After a connection to a follower breaks, heartbeats are more frequent until this time, so that a returning follower hears one soon.
     var hastyUntil = MonotonicTime.zero
-    var patience = Patience()
+    var timeoutFloor = TimeoutFloor()
     /// The former leader, until it is known whether it really died.
     var doubted: DoubtedLeader?
     /// When this leader last appended an entry, or was asked to confirm a read.
@@ -81,7 +81,7 @@ struct Timing: Sendable {
     /// The least election timeout in round trips. Each round trip includes four times its mean deviation.
     static let roundTripsInTimeout: UInt64 = 10
     /// The milliseconds for which a disk may always stall without consequences, even if the network is very fast.
-    static let leastDiskPatience: UInt64 = 600
+    static let leastDiskTimeout: UInt64 = 600
     /// After this time without a request, a leader rests: it sends half as many heartbeats, but still one in each of these intervals, and followers
     /// answer every other one. Each message wakes two threads of both servers, which is most of what an idle cluster does.
     static let restMilliseconds: UInt64 = 1_000
@@ -107,8 +107,8 @@ extension Node {
     private var electionTimeouts: Range<UInt64> {
         let usual = leastElectionTimeout..<max(longestElectionTimeout, leastElectionTimeout + 1)
         guard let bounds = settings.adaptiveTimeoutMilliseconds else { return usual }
-        let patience = min(3 * slowestRoundTrip / 1_000_000, bounds.upperBound)
-        return patience > usual.lowerBound ? patience..<patience * 2 : usual
+        let timeoutFloor = min(3 * slowestRoundTrip / 1_000_000, bounds.upperBound)
+        return timeoutFloor > usual.lowerBound ? timeoutFloor..<timeoutFloor * 2 : usual
     }
 
     private var slowestRoundTrip: UInt64 {
@@ -133,7 +133,7 @@ extension Node {
 
     /// Whether a write takes so long that this server can neither vote nor lead. Busy disks stall now and then, so even fast networks need patience.
     var diskHangs: Bool {
-        durability.oldestAge(at: now) >= max(leastElectionTimeout, Timing.leastDiskPatience) * 1_000_000
+        durability.oldestAge(at: now) >= max(leastElectionTimeout, Timing.leastDiskTimeout) * 1_000_000
     }
 
     // MARK: Round trips
@@ -184,8 +184,9 @@ extension Node {
     /// so that it seldom changes.
     mutating func adaptTiming() {
         guard let limits = settings.adaptiveTimeoutMilliseconds else { return }
-        timing.patience.shrink(at: now)
-        let bounds = min(max(limits.lowerBound, timing.patience.milliseconds), limits.upperBound)...limits.upperBound
+        timing.timeoutFloor.shrink(at: now)
+        let bounds =
+            min(max(limits.lowerBound, timing.timeoutFloor.milliseconds), limits.upperBound)...limits.upperBound
         let present = leastElectionTimeout
         if let needed = measuredTimeout(bounds) {
             if needed > present {

@@ -89,9 +89,9 @@ extension Node {
     private func goesOn(_ round: PreVoteRound) -> Bool {
         guard role == .preCandidate, let present = preVoteRound, !settings.mutations.contains(.lateAnswersAreLost)
         else { return false }
-        let patience = max(2 * longestElectionTimeout, settings.adaptiveTimeoutMilliseconds?.upperBound ?? 0)
+        let timeout = max(2 * longestElectionTimeout, settings.adaptiveTimeoutMilliseconds?.upperBound ?? 0)
         return present.term == round.term && present.lastIndex == round.lastIndex
-            && present.lastTerm == round.lastTerm && now.since(present.beganAt) < patience * 1_000_000
+            && present.lastTerm == round.lastTerm && now.since(present.beganAt) < timeout * 1_000_000
     }
 
     mutating func answerPreVote(_ message: Message, _ request: VoteRequest, into effects: inout Effects) {
@@ -109,8 +109,8 @@ extension Node {
     private var leaderIsAlive: Bool {
         if role == .leader || sticksToLeader { return true }
         guard leader != nil else { return false }
-        let patience = leaderIsUnreachable ? settings.leaseVoteMilliseconds * 1_000_000 : minimumElectionTimeout
-        return now.since(leaderContact) < patience
+        let timeout = leaderIsUnreachable ? settings.leaseVoteMilliseconds * 1_000_000 : minimumElectionTimeout
+        return now.since(leaderContact) < timeout
     }
 
     /// If several servers begin a pre-vote at once, all but one give way. Otherwise each would vote for itself in the next term, and nobody would

@@ -18,7 +18,7 @@ extension Node {
         to target: NodeID?, into effects: inout Effects
     ) throws(TransferRefusal) -> NodeID {
         guard role == .leader else { throw .notLeader(known: leader) }
-        if let transfer { throw .underWay(to: transfer.target) }
+        if let transfer { throw .inFlight(to: transfer.target) }
         if target == id { return id }
         let chosen: NodeID
         if let target { chosen = target } else { chosen = try bestSuccessor() }

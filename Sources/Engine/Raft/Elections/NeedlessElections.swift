@@ -1,6 +1,6 @@
 /// After an unnecessary election, the cluster waits longer before the next one. On a busy machine, a process pauses for some hundred milliseconds now
 /// and then. A leader to which this happens is not dead, and another leader would do no better.
-struct Patience: Sendable, Equatable {
+struct TimeoutFloor: Sendable, Equatable {
     /// A lower bound for the least election timeout; 0 if there was no unnecessary election recently.
     private(set) var milliseconds: UInt64 = 0
     private var since = MonotonicTime.zero
@@ -12,14 +12,14 @@ struct Patience: Sendable, Equatable {
 
     /// - Parameter timeout: the least election timeout that was too short.
     mutating func grow(beyond timeout: UInt64, at now: MonotonicTime) {
-        milliseconds = max(milliseconds, min(2 * timeout, Patience.limit))
+        milliseconds = max(milliseconds, min(2 * timeout, TimeoutFloor.limit))
         since = now
     }
 
     mutating func shrink(at now: MonotonicTime) {
-        while milliseconds > 0, now.since(since) >= Patience.quietMilliseconds * 1_000_000 {
+        while milliseconds > 0, now.since(since) >= TimeoutFloor.quietMilliseconds * 1_000_000 {
             milliseconds /= 2
-            since = since.advanced(byMilliseconds: Patience.quietMilliseconds)
+            since = since.advanced(byMilliseconds: TimeoutFloor.quietMilliseconds)
         }
     }
 }
@@ -41,9 +41,9 @@ extension Node {
     mutating func noteLife(of server: NodeID) {
         guard let doubted = timing.doubted, doubted.leader == server else { return }
         timing.doubted = nil
-        guard now.since(doubted.heardAt) <= Patience.limit * 1_000_000,
+        guard now.since(doubted.heardAt) <= TimeoutFloor.limit * 1_000_000,
             !settings.mutations.contains(.needlessElectionsForgotten)
         else { return }
-        timing.patience.grow(beyond: doubted.timeout, at: now)
+        timing.timeoutFloor.grow(beyond: doubted.timeout, at: now)
     }
 }

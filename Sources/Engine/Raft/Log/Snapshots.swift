@@ -72,8 +72,8 @@ extension Node {
             progress[i].loseTrack()
         } else {
             // The peer's acknowledgement says when to continue. If it is lost, heartbeats detect this.
-            let patience = longestElectionTimeout
-            progress[i].snapshotArrived(awaitUntil: now.advanced(byMilliseconds: patience))
+            let timeout = longestElectionTimeout
+            progress[i].snapshotArrived(awaitUntil: now.advanced(byMilliseconds: timeout))
             lead(into: &effects)
         }
     }

@@ -22,7 +22,7 @@ extension Node {
         guard leaderIsCurrent || settings.mutations.contains(.changeBeforeOwnTermCommit) else { throw .notReady }
         // One change at a time (dissertation 4.1): the next one would start from a configuration that may yet be dropped.
         let latest = log.latestConfiguration
-        guard isSettled || settings.mutations.contains(.changesOverlap) else { throw .underWay(latest.index) }
+        guard isSettled || settings.mutations.contains(.changesOverlap) else { throw .inFlight(latest.index) }
         let present = latest.configuration.withoutOutgoing
         let target = try ConfigurationEdit.apply(changes, to: present)
         let next = present.step(towards: target)

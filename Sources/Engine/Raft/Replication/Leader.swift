@@ -101,7 +101,7 @@ extension Node {
         if isBackedUp(progress[i]) {
             if isDue { sendAheadOfEntries(to: i, into: &effects) }
             // A message that arrives after the entries shows whether any were lost.
-            if !hasSent, now.since(progress[i].orderedAt) >= Progress.lossPatience {
+            if !hasSent, now.since(progress[i].orderedAt) >= Progress.lossTimeout {
                 sendHeartbeat(to: i, into: &effects)
             }
         } else if !hasSent, isDue {
@@ -140,7 +140,7 @@ extension Node {
     private func commitIsDue(_ peer: Progress) -> Bool {
         guard owesCommit(to: peer) else { return false }
         return peer.commitTold < commitAwaited
-            || now.since(commitOwedSince) >= settings.commitPatienceMilliseconds * 1_000_000
+            || now.since(commitOwedSince) >= settings.commitTimeoutMilliseconds * 1_000_000
     }
 
     /// Sends an append request without entries. Its previous index is the last one that was sent, so the answer shows whether anything was lost.

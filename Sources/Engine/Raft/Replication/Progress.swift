@@ -20,7 +20,7 @@ struct Progress: Sendable {
     /// The bytes of entries in flight that do not noticeably delay later messages. A request in `probe` contains no more.
     static let promptBytes = 64 << 10
     /// The nanoseconds after which the leader checks whether entries were lost, if no others follow them.
-    static let lossPatience: UInt64 = 250_000_000
+    static let lossTimeout: UInt64 = 250_000_000
 
     let id: NodeID
     private(set) var state = State.probe

@@ -67,7 +67,7 @@ extension ChangeRefusal {
         case .notReady:
             ClusterRefusal(
                 "not-ready", "the leader has just been elected and has committed nothing in its term yet; try again")
-        case .underWay(let index):
+        case .inFlight(let index):
             ClusterRefusal(
                 "change-under-way",
                 "the change of members at log index \(index) is not complete, and one is made at a time; try again"
@@ -118,7 +118,7 @@ extension TransferRefusal {
             ClusterRefusal("not-a-voter", "\(name(id)) is not a voter, and only a voter can lead")
         case .nobodyElse:
             ClusterRefusal("nobody-else", "no other voter has been heard lately that could take over")
-        case .underWay(let target):
+        case .inFlight(let target):
             ClusterRefusal("transferring", "leadership is being handed to \(name(target)) already")
         }
     }

@@ -2,7 +2,7 @@ import Raft
 
 /// Changes of members and of leadership, which operators can request at any server.
 extension Replica {
-    /// Handles an operator's request. `effects.clusterOutcomes` reports its outcome once, within `settings.clusterPatienceMilliseconds`.
+    /// Handles an operator's request. `effects.clusterOutcomes` reports its outcome once, within `settings.clusterTimeoutMilliseconds`.
     public mutating func clusterRequest(_ token: RequestToken, _ request: ClusterRequest) {
         if case .change(let changes) = request {
             if changes.isEmpty { return end(token, ChangeRefusal.noChanges.refusal(names).outcome) }
@@ -17,7 +17,7 @@ extension Replica {
         requests.asked.append(
             .init(
                 token: token, question: question,
-                deadline: now.advanced(byMilliseconds: settings.clusterPatienceMilliseconds)))
+                deadline: now.advanced(byMilliseconds: settings.clusterTimeoutMilliseconds)))
         ask(requests.asked.count - 1)
     }
 
@@ -67,10 +67,10 @@ extension Replica {
     }
 
     private func lateOutcome(_ asked: ClusterRequestQueue.Pending) -> ClusterOutcome {
-        let patience = settings.clusterPatienceMilliseconds
-        guard asked.timesSent > 0 else { return ClusterRefusal.noLeader(afterMilliseconds: patience).outcome }
+        let timeout = settings.clusterTimeoutMilliseconds
+        guard asked.timesSent > 0 else { return ClusterRefusal.noLeader(afterMilliseconds: timeout).outcome }
         return .unknown(
-            "no leader confirmed it within \(patience) ms; it may have been done, or be under way. The members' list tells,"
+            "no leader confirmed it within \(timeout) ms; it may have been done, or be under way. The members' list tells,"
                 + " and asking again is safe.")
     }
 
@@ -93,7 +93,7 @@ extension Replica {
         }
         let served = ClusterRequestQueue.Task(
             asker: asker, question: question,
-            begunAt: now, deadline: now.advanced(byMilliseconds: settings.clusterPatienceMilliseconds),
+            begunAt: now, deadline: now.advanced(byMilliseconds: settings.clusterTimeoutMilliseconds),
             state: .waiting(ClusterRefusal("not-ready", "")))
         requests.served.append(served)
         review(served)
@@ -174,7 +174,7 @@ extension Replica {
             case .noMajority where isFresh(served):
                 // A new cluster or a new leader may not have heard all members yet.
                 setState(served, .waiting(error.refusal(names)))
-            case .underWay where served.question.isRepeat || isFresh(served):
+            case .inFlight where served.question.isRepeat || isFresh(served):
                 // The change under way may be this one, begun by an earlier attempt. Or the leader makes it by itself (a promotion, a feature level),
                 // and it will be complete in a moment.
                 setState(served, .waiting(error.refusal(names)))
@@ -226,7 +226,7 @@ extension Replica {
         } catch {
             switch error {
             case .notLeader: drop(served)
-            case .underWay(let other) where target == nil || target == other:
+            case .inFlight(let other) where target == nil || target == other:
                 setState(served, .transfer(to: other, raft.term))
             default: throw error.refusal(names)
             }

@@ -9,14 +9,14 @@ import Raft
 /// it, and the group would fall apart into many small entries.
 struct BatchPace: Sendable {
     /// While the disk is idle, a batch waits at most this long for more commands.
-    private static let patienceNanoseconds: UInt64 = 1_000_000
+    private static let timeoutNanoseconds: UInt64 = 1_000_000
 
     /// The clients of an entry with at least this many commands count as a group.
     private static let smallestGroup = 8.0
     /// A batch with this many commands waits for no group. Larger groups are faster if several entries are under way.
     private static let largestGroup = 128.0
     /// A batch waits for a group until this time has passed since the last entry.
-    private static let groupPatienceNanoseconds: UInt64 = 3_000_000
+    private static let groupTimeoutNanoseconds: UInt64 = 3_000_000
 
     /// The number of commands in the largest recent entries.
     private var group = 0.0
@@ -26,28 +26,28 @@ struct BatchPace: Sendable {
 
     /// - Parameters:
     ///   - batch: the collected commands.
-    ///   - underWay: the bytes of entries that are proposed and not committed.
+    ///   - inFlight: the bytes of entries that are proposed and not committed.
     ///   - limit: the size from which on a batch never waits.
     func isTime(
-        for batch: (commands: Int, bytes: Int), underWay: Int, limit: Int, isDiskIdle: Bool, now: MonotonicTime
+        for batch: (commands: Int, bytes: Int), inFlight: Int, limit: Int, isDiskIdle: Bool, now: MonotonicTime
     ) -> Bool {
-        if batch.bytes < limit, awaitsGroup(with: batch.commands, isCommitted: underWay == 0, now: now) { return false }
-        if isDiskIdle, underWay == 0 || now.since(proposedAt) >= Self.patienceNanoseconds { return true }
-        return batch.bytes >= min(limit, max(underWay, usualBytes / 2))
+        if batch.bytes < limit, awaitsGroup(with: batch.commands, isCommitted: inFlight == 0, now: now) { return false }
+        if isDiskIdle, inFlight == 0 || now.since(proposedAt) >= Self.timeoutNanoseconds { return true }
+        return batch.bytes >= min(limit, max(inFlight, usualBytes / 2))
     }
 
     /// - isCommitted: whether all entries are committed. Otherwise their clients will join the batch, too.
     private func awaitsGroup(with commands: Int, isCommitted: Bool, now: MonotonicTime) -> Bool {
-        guard group >= Self.smallestGroup, now.since(proposedAt) < Self.groupPatienceNanoseconds else { return false }
+        guard group >= Self.smallestGroup, now.since(proposedAt) < Self.groupTimeoutNanoseconds else { return false }
         return Double(commands) < (isCommitted ? min(Self.largestGroup, group * 0.9) : Self.largestGroup)
     }
 
-    /// - Parameter underWay: the bytes under way, including the new entry.
-    mutating func proposed(commands: Int, underWay: Int, at now: MonotonicTime) {
+    /// - Parameter inFlight: the bytes under way, including the new entry.
+    mutating func proposed(commands: Int, inFlight: Int, at now: MonotonicTime) {
         // A group that did not come in time is forgotten.
-        let isLate = now.since(proposedAt) >= Self.groupPatienceNanoseconds
+        let isLate = now.since(proposedAt) >= Self.groupTimeoutNanoseconds
         group = max(Double(commands), isLate ? 0 : group * 0.98)
         proposedAt = now
-        usualBytes += (underWay - usualBytes) / 8
+        usualBytes += (inFlight - usualBytes) / 8
     }
 }

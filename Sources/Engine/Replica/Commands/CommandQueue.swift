@@ -43,10 +43,10 @@ struct CommandQueue: Sendable {
     var isExpiryProposed = false
 
     init(_ settings: ReplicaSettings, seed: UInt64) {
-        let patience = settings.patienceMilliseconds * 1_000_000
+        let timeout = settings.answerTimeoutMilliseconds * 1_000_000
         lanes = [
-            CommandLane(longestWait: patience / 8 * 3, maximumBytes: settings.maximumBatchBytes),
-            CommandLane(longestWait: patience / 2 * 5, maximumBytes: settings.maximumLongBytes),
+            CommandLane(longestWait: timeout / 8 * 3, maximumBytes: settings.maximumBatchBytes),
+            CommandLane(longestWait: timeout / 2 * 5, maximumBytes: settings.maximumLongBytes),
         ]
         var random = SplitMix(seed: seed &+ 1)
         probeSession = SessionID(random.next() | 1)

@@ -7,5 +7,5 @@ enum LongCommands {
     private static let slowestByte: UInt64 = 32_000
 
     /// How many nanoseconds this many bytes may take if nothing is wrong; at most two minutes.
-    static func patience(for bytes: Int) -> UInt64 { min(UInt64(bytes) * slowestByte, 120_000_000_000) }
+    static func timeout(for bytes: Int) -> UInt64 { min(UInt64(bytes) * slowestByte, 120_000_000_000) }
 }

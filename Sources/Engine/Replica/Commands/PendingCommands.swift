@@ -18,23 +18,23 @@ struct PendingCommands: Sendable {
         /// Whether the command waits in the queue of a lane, which limits how long it waits.
         var isQueued = false
         /// The size of all pending commands when this one was sent.
-        var bytesUnderWay: Int
+        var bytesInFlight: Int
         /// The time by which the state machine must know the command, or must have answered it if it waits there.
         var answerBy: MonotonicTime
     }
 
     /// Commands on their way to the state machine. They are checked several times a second.
-    private var underWay: [CommandKey: Pending] = [:]
+    private var inFlight: [CommandKey: Pending] = [:]
     /// Takes and transactions that wait in the state machine. There may be very many, and they need no frequent checks.
     private var waiting: [CommandKey: Pending] = [:]
     private var arrivals: UInt64 = 0
     /// The size of all commands.
     private(set) var byteCount = 0
 
-    var underWayCount: Int { underWay.count }
-    var count: Int { underWay.count + waiting.count }
+    var inFlightCount: Int { inFlight.count }
+    var count: Int { inFlight.count + waiting.count }
 
-    subscript(key: CommandKey) -> Pending? { underWay[key] ?? waiting[key] }
+    subscript(key: CommandKey) -> Pending? { inFlight[key] ?? waiting[key] }
 
     /// - isSent: whether the command is sent at once, as nearly all are.
     /// - Returns: false if the same command waits here already; the token then waits with it.
@@ -45,10 +45,10 @@ struct PendingCommands: Sendable {
         if !waiting.isEmpty, waiting[key]?.join(token) != nil { return false }
         let fresh = Pending(
             command: command, token: token, arrival: arrivals + 1, arrivedAt: now, sentAt: isSent ? now : nil,
-            timesSent: isSent ? 1 : 0, bytesUnderWay: byteCount + command.count, answerBy: answerBy)
-        if var known = underWay.updateValue(fresh, forKey: key) {
+            timesSent: isSent ? 1 : 0, bytesInFlight: byteCount + command.count, answerBy: answerBy)
+        if var known = inFlight.updateValue(fresh, forKey: key) {
             known.join(token)
-            underWay[key] = known
+            inFlight[key] = known
             return false
         }
         arrivals += 1
@@ -57,25 +57,25 @@ struct PendingCommands: Sendable {
     }
 
     mutating func sent(_ key: CommandKey, at now: MonotonicTime) {
-        underWay[key]?.sent(at: now, bytesUnderWay: byteCount)
+        inFlight[key]?.sent(at: now, bytesInFlight: byteCount)
     }
 
     /// Takes back `sent`, because the command was queued or refused instead.
     mutating func notSent(_ key: CommandKey, isQueued: Bool) {
-        underWay[key]?.notSent(isQueued: isQueued)
+        inFlight[key]?.notSent(isQueued: isQueued)
     }
 
     /// - Returns: false if the command is no longer queued, because it has been answered.
     @discardableResult
     mutating func leaveQueue(_ key: CommandKey) -> Bool {
-        guard let index = underWay.index(forKey: key), underWay.values[index].isQueued else { return false }
-        underWay.values[index].isQueued = false
+        guard let index = inFlight.index(forKey: key), inFlight.values[index].isQueued else { return false }
+        inFlight.values[index].isQueued = false
         return true
     }
 
     /// Notes that the command waits in the state machine, so that it is not sent again.
     mutating func waits(_ key: CommandKey, until: MonotonicTime) {
-        guard var pending = underWay.removeValue(forKey: key) else { return }
+        guard var pending = inFlight.removeValue(forKey: key) else { return }
         pending.answerBy = until
         waiting[key] = pending
     }
@@ -84,17 +84,17 @@ struct PendingCommands: Sendable {
     mutating func waitsNoMore(_ key: CommandKey, answerBy: MonotonicTime) {
         guard var pending = waiting.removeValue(forKey: key) else { return }
         pending.answerBy = answerBy
-        underWay[key] = pending
+        inFlight[key] = pending
     }
 
     mutating func remove(_ key: CommandKey) -> Pending? {
-        guard let pending = underWay.removeValue(forKey: key) ?? waiting.removeValue(forKey: key) else { return nil }
+        guard let pending = inFlight.removeValue(forKey: key) ?? waiting.removeValue(forKey: key) else { return nil }
         byteCount -= pending.command.count
         return pending
     }
 
     /// The commands on their way, in order of arrival.
-    func keysUnderWay(where condition: (Pending) -> Bool) -> [CommandKey] { Self.keys(of: underWay, where: condition) }
+    func keysInFlight(where condition: (Pending) -> Bool) -> [CommandKey] { Self.keys(of: inFlight, where: condition) }
 
     /// The commands that wait in the state machine, in order of arrival.
     func keysWaiting(where condition: (CommandKey, Pending) -> Bool) -> [CommandKey] {
@@ -102,7 +102,7 @@ struct PendingCommands: Sendable {
     }
 
     var allKeys: [CommandKey] {
-        (Array(underWay) + Array(waiting)).sorted { $0.value.arrival < $1.value.arrival }.map(\.key)
+        (Array(inFlight) + Array(waiting)).sorted { $0.value.arrival < $1.value.arrival }.map(\.key)
     }
 
     private static func keys(of pending: [CommandKey: Pending], where condition: (Pending) -> Bool) -> [CommandKey] {
@@ -113,10 +113,10 @@ struct PendingCommands: Sendable {
 extension PendingCommands.Pending {
     var tokens: [RequestToken] { [token] + laterTokens }
 
-    mutating func sent(at now: MonotonicTime, bytesUnderWay: Int) {
+    mutating func sent(at now: MonotonicTime, bytesInFlight: Int) {
         sentAt = now
         timesSent += 1
-        self.bytesUnderWay = bytesUnderWay
+        self.bytesInFlight = bytesInFlight
     }
 
     mutating func notSent(isQueued: Bool) {

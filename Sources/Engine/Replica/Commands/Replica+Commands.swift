@@ -37,7 +37,7 @@ extension Replica {
         reads.rounds.gather(
             .init(
                 token: token, query: [], credential: .anonymous, timeout: .none,
-                deadline: now.advanced(byMilliseconds: settings.patienceMilliseconds), command: command))
+                deadline: now.advanced(byMilliseconds: settings.answerTimeoutMilliseconds), command: command))
     }
 
     /// Judges a doubtful command again, now that this server has applied everything that was committed when the command came.
@@ -79,7 +79,7 @@ extension Replica {
         guard
             commands.pending.insert(
                 key, command: command, token: token, at: now,
-                answerBy: now.advanced(byMilliseconds: settings.patienceMilliseconds), isSent: hasLeader)
+                answerBy: now.advanced(byMilliseconds: settings.answerTimeoutMilliseconds), isSent: hasLeader)
         else { return }
         if hasLeader { send(key, command) }
     }

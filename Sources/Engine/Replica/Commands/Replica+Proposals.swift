@@ -12,7 +12,7 @@ extension Replica {
         guard
             commands.postponed != nil
                 || commands.pace.isTime(
-                    for: (commands.batch.commandCount, commands.batch.byteCount), underWay: raft.uncommittedBytes,
+                    for: (commands.batch.commandCount, commands.batch.byteCount), inFlight: raft.uncommittedBytes,
                     limit: settings.batchBytes,
                     isDiskIdle: lastStored == lastWrite, now: now)
         else { return }
@@ -50,7 +50,7 @@ extension Replica {
             commands.proposed.append((place.index, now))
             commands.accepted.proposed(at: place.index)
             commands.dispatch(as: place.index.rawValue, at: now)
-            commands.pace.proposed(commands: count, underWay: raft.uncommittedBytes, at: now)
+            commands.pace.proposed(commands: count, inFlight: raft.uncommittedBytes, at: now)
         } catch .busy, .transferring {
             // If the transfer succeeds, these commands go to the new leader once it is known: see `roleChanged`.
             commands.postponed = payload

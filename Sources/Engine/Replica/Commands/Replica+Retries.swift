@@ -6,7 +6,7 @@ import TupleSpace
 extension Replica {
     /// Sends all commands to a new leader that it may not have. The state machine identifies commands by session and number, so none is done twice.
     mutating func sendAllAgain() {
-        for key in commands.pending.keysUnderWay(where: { _ in true }) {
+        for key in commands.pending.keysInFlight(where: { _ in true }) {
             guard let pending = commands.pending[key], !machine.isWaiting(key.session, key.sequence) else { continue }
             sendAgain(key, pending)
         }
@@ -17,7 +17,7 @@ extension Replica {
         let resend = settings.resendMilliseconds * 1_000_000
         let now = self.now
         let lateness = self.lateness
-        let due = commands.pending.keysUnderWay { pending in
+        let due = commands.pending.keysInFlight { pending in
             !pending.isQueued && (pending.isLate(lateness) || (pending.sentAt.map { now.since($0) >= resend } ?? true))
         }
         var hasUnanswered = false
@@ -25,7 +25,7 @@ extension Replica {
             guard let pending = commands.pending[key] else { continue }
             if machine.isWaiting(key.session, key.sequence) {
                 commands.pending.waits(key, until: deadline(ofWaiting: pending))
-            } else if isLongUnderWay(pending) {
+            } else if isLongInFlight(pending) {
                 continue
             } else if pending.isLate(lateness) {
                 giveUp(key, pending)
@@ -61,12 +61,12 @@ extension Replica {
 
     /// Whether a long command needs more time. It gets enough time for all commands that were under way with it, unless something indicates that it
     /// was lost.
-    private func isLongUnderWay(_ pending: PendingCommands.Pending) -> Bool {
+    private func isLongInFlight(_ pending: PendingCommands.Pending) -> Bool {
         guard pending.command.count >= LongCommands.length, let sentAt = pending.sentAt,
             sentAt > commands.forwardingLostAt,
             raft.leader != nil, !isCutOff
         else { return false }
-        return now.since(sentAt) < LongCommands.patience(for: pending.bytesUnderWay)
+        return now.since(sentAt) < LongCommands.timeout(for: pending.bytesInFlight)
     }
 
     /// Reviews takes that wait in the state machine. Some may no longer wait there although no answer came, because their session ended or
@@ -82,7 +82,7 @@ extension Replica {
                 fail(key, .unconfirmed)
             } else {
                 commands.pending.waitsNoMore(
-                    key, answerBy: now.advanced(byMilliseconds: settings.patienceMilliseconds))
+                    key, answerBy: now.advanced(byMilliseconds: settings.answerTimeoutMilliseconds))
                 if let pending = commands.pending[key] { sendAgain(key, pending) }
             }
         }

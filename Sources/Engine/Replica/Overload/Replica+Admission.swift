@@ -121,13 +121,13 @@ extension Replica {
 
     /// Adapts the windows to this server's role and to the distances between the servers.
     mutating func tuneWindows() {
-        let patience = settings.patienceMilliseconds * 1_000_000
-        let travel = min(2 * peers.longestLeastRoundTrip, patience / 4)
-        let horizon = patience / 8 + travel
+        let timeout = settings.answerTimeoutMilliseconds * 1_000_000
+        let travel = min(2 * peers.longestLeastRoundTrip, timeout / 4)
+        let horizon = timeout / 8 + travel
         // A follower's commands also wait at the leader. Its long commands delay nothing else on the link, so more of them may be in flight.
-        commands[.short].window.horizon = isLeader ? horizon : horizon + patience / 8
-        commands[.long].window.horizon = isLeader ? horizon : horizon + patience
-        overload.stallLimit = patience / 2 + travel
+        commands[.short].window.horizon = isLeader ? horizon : horizon + timeout / 8
+        commands[.long].window.horizon = isLeader ? horizon : horizon + timeout
+        overload.stallLimit = timeout / 2 + travel
         for kind in CommandLane.Kind.allCases { commands[kind].window.age(to: now) }
     }
 }

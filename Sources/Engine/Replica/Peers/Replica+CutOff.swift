@@ -28,7 +28,8 @@ extension Replica {
     }
 
     var lateness: Lateness {
-        let spared = settings.patienceMilliseconds - min(settings.patienceMilliseconds, settings.cutOffMilliseconds)
+        let spared =
+            settings.answerTimeoutMilliseconds - min(settings.answerTimeoutMilliseconds, settings.cutOffMilliseconds)
         return Lateness(now: now, elsewhere: isCutOff ? now.advanced(byMilliseconds: spared) : now)
     }
 }

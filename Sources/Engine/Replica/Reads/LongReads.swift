@@ -20,7 +20,7 @@ struct LongReads: Sendable {
     private var waiting: [Question: Waiting] = [:]
     private var lastNumber: UInt64 = 0
     /// The reads that are being answered.
-    private var underWay: [[ReadRounds.Read]] = []
+    private var inFlight: [[ReadRounds.Read]] = []
     /// The questions whose clients still wait.
     private var wanted: [RequestToken: Question] = [:]
     /// The size of the waiting questions.
@@ -28,7 +28,7 @@ struct LongReads: Sendable {
 
     var count: Int { wanted.count }
     /// Whether there are queries, and the thread that answers them is free.
-    var canBegin: Bool { underWay.isEmpty && !waiting.isEmpty }
+    var canBegin: Bool { inFlight.isEmpty && !waiting.isEmpty }
 
     mutating func append(_ read: ReadRounds.Read) {
         var read = read
@@ -68,14 +68,14 @@ struct LongReads: Sendable {
         }
         let next = inOrder.sorted { ($0.turn, $0.number) < ($1.turn, $1.number) }.prefix(limit)
         let begun = next.map { (question: $0.question, reads: remove($0.question)) }
-        underWay = begun.map(\.reads)
+        inFlight = begun.map(\.reads)
         return begun
     }
 
     /// - Returns: for each question, in order, the reads whose clients still wait.
     mutating func end() -> [[ReadRounds.Read]] {
-        defer { underWay = [] }
-        return underWay.map { reads in reads.filter { wanted.removeValue(forKey: $0.token) != nil } }
+        defer { inFlight = [] }
+        return inFlight.map { reads in reads.filter { wanted.removeValue(forKey: $0.token) != nil } }
     }
 }
 

@@ -27,7 +27,7 @@ extension Replica {
     /// The new events that somebody waits for; nil if the ring no longer has them all. Nearly always there are none. Other events are not decoded.
     private func wantedEvents() -> [Wanted]? {
         var wanted: [Wanted] = []
-        let isThere = machine.forEachEvent(after: subscriptions.dispatched) { view in
+        let isPresent = machine.forEachEvent(after: subscriptions.dispatched) { view in
             let watchers = reads.watches.matches(view)
             // Leave out subscribers that have seen the event at another server. After a restart, this may apply to very many events.
             let subscribers = subscriptions.matches(view).filter { subscriptions.isNews(view.position, for: $0) }
@@ -36,7 +36,7 @@ extension Replica {
             }
             return true
         }
-        return isThere ? wanted : nil
+        return isPresent ? wanted : nil
     }
 
     private mutating func wake(_ watchers: [RequestToken], by event: Event) {
@@ -120,7 +120,7 @@ extension Replica {
     private func readPage(_ subscription: inout Subscriptions.Subscription) -> [Event]? {
         var (seen, last) = (0, subscription.position)
         var events: [Event] = []
-        let isThere = machine.forEachEvent(after: subscription.position) { view in
+        let isPresent = machine.forEachEvent(after: subscription.position) { view in
             seen += 1
             last = view.position
             if subscription.filter.matches(view), let event = view.event,
@@ -132,7 +132,7 @@ extension Replica {
         }
         subscription.position = last
         subscription.isCatchingUp = seen == settings.eventsPerDelivery
-        return isThere ? events : nil
+        return isPresent ? events : nil
     }
 
     private mutating func beatSubscriptions() {

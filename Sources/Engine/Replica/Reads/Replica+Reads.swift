@@ -24,7 +24,7 @@ extension Replica {
         }
         let read = ReadRounds.Read(
             token: token, query: [UInt8](query), credential: credential, timeout: timeout,
-            deadline: now.advanced(byMilliseconds: settings.patienceMilliseconds))
+            deadline: now.advanced(byMilliseconds: settings.answerTimeoutMilliseconds))
         switch consistency {
         case .local:
             serve(read)
@@ -59,7 +59,7 @@ extension Replica {
     /// The time until which reads wait for a write; nil if they need not.
     var readPause: MonotonicTime? {
         guard let last = reads.lastLargeReply, raft.commit < last.next,
-            raft.commit < raft.lastIndex || commands.pending.underWayCount > 0
+            raft.commit < raft.lastIndex || commands.pending.inFlightCount > 0
         else { return nil }
         let end = last.time.advanced(byMilliseconds: settings.readPauseMilliseconds)
         return now < end ? end : nil

@@ -130,7 +130,7 @@ extension Replica {
             now,
             SnapshotSender.Pace(
                 pieceBytes: settings.snapshotChunkBytes, bytesPerSecond: settings.snapshotBytesPerSecond,
-                window: settings.snapshotWindow, patienceMilliseconds: settings.snapshotPatienceMilliseconds))
+                window: settings.snapshotWindow, answerTimeoutMilliseconds: settings.snapshotTimeoutMilliseconds))
         effects.snapshotReads += reads
         for peer in givenUp { step(.snapshotSent(to: peer, index: nil)) }
     }

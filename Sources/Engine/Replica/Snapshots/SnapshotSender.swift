@@ -33,7 +33,7 @@ struct SnapshotSender: Sendable {
 
         static let smallestPiece = 4 << 10
 
-        var hasUnderWay: Bool { next > acknowledged }
+        var hasInFlight: Bool { next > acknowledged }
 
         /// Adapts the size of pieces to the time between the last two.
         mutating func adaptPieces(to nanoseconds: UInt64) {
@@ -56,7 +56,7 @@ struct SnapshotSender: Sendable {
         var pieceBytes: Int
         var bytesPerSecond: UInt64
         var window: Int
-        var patienceMilliseconds: UInt64
+        var answerTimeoutMilliseconds: UInt64
     }
 
     private(set) var outgoing: [NodeID: Outgoing] = [:]
@@ -117,7 +117,7 @@ struct SnapshotSender: Sendable {
         } else {
             stream.repeats += 1
             let showsLoss = stream.doubledUpTo.map { stream.acknowledged > $0 } ?? true
-            if stream.repeats == 2, stream.hasUnderWay, showsLoss { stream.beginAgain(at: now) }
+            if stream.repeats == 2, stream.hasInFlight, showsLoss { stream.beginAgain(at: now) }
         }
         return nil
     }
@@ -181,18 +181,18 @@ struct SnapshotSender: Sendable {
     /// - Returns: whether to give up the stream.
     private mutating func review(_ peer: NodeID, _ now: MonotonicTime, _ pace: Pace) -> Bool {
         guard var stream = outgoing[peer] else { return false }
-        if !stream.hasUnderWay {
+        if !stream.hasInFlight {
             // The stream waits for the budget, not for the receiver.
             if balance <= 0 { (stream.progressAt, stream.begunAgainAt) = (now, now) }
         }
-        let patience = pace.patienceMilliseconds * 1_000_000
-        if now.since(stream.begunAgainAt) > patience / 5 {
+        let timeout = pace.answerTimeoutMilliseconds * 1_000_000
+        if now.since(stream.begunAgainAt) > timeout / 5 {
             // The pieces may only be slow. A small copy adds little to the link, and its answer shows what the receiver has.
             (stream.pieceBytes, stream.doubledUpTo) = (Outgoing.smallestPiece, nil)
             stream.beginAgain(at: now)
         }
         outgoing[peer] = stream
-        return now.since(stream.progressAt) > patience
+        return now.since(stream.progressAt) > timeout
     }
 
     /// Reads one piece for each peer in turn, as long as the budget lasts.

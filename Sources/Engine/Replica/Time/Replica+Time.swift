@@ -7,7 +7,7 @@ extension Replica {
     /// The interval while the leader waits for the other clocks.
     private static let questionMilliseconds: UInt64 = 100
     /// How long a new leader waits for the other clocks if its process has just started. They usually arrive within a round trip.
-    private static let patienceMilliseconds: UInt64 = 1_000
+    private static let answerTimeoutMilliseconds: UInt64 = 1_000
 
     /// The cluster's time in milliseconds since 1970, as far as this server knows it.
     public var clusterTime: UInt64 { clocks.time(at: now) }
@@ -77,7 +77,7 @@ extension Replica {
 
     /// Whether a leader must wait for the other clocks before it sets the cluster's time. Its own clock may be years ahead, and ids never go back.
     var awaitsClocks: Bool {
-        guard !hasSettledTime, now.since(clocksAwaitedSince) < Self.patienceMilliseconds * 1_000_000 else {
+        guard !hasSettledTime, now.since(clocksAwaitedSince) < Self.answerTimeoutMilliseconds * 1_000_000 else {
             return false
         }
         let voters = raft.configuration.voters

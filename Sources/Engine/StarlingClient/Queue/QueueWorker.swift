@@ -117,7 +117,7 @@ public final class QueueWorker: Sendable {
                 return (
                     state.turns,
                     QueueTaking.transaction(
-                        queue.spaces, worker: name, turn: state.turns, timeout: patience(state), isLarge: isLarge)
+                        queue.spaces, worker: name, turn: state.turns, timeout: waitTime(state), isLarge: isLarge)
                 )
             }
             let taking = Task { [over] in try await session.hold(transaction, finishing: over) }
@@ -172,7 +172,7 @@ public final class QueueWorker: Sendable {
     }
 
     /// How long to wait for a job. Jobs that this worker is doing, or that return after a failure, may lead to more work.
-    private func patience(_ state: State) -> Timeout {
+    private func waitTime(_ state: State) -> Timeout {
         guard case .milliseconds(let time) = rules.timeout else { return .forever }
         let rest = (state.returning - .now).wholeMilliseconds
         return .milliseconds(max(time, rest, state.busy > 0 ? 1_000 : 0))

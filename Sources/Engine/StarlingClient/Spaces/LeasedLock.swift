@@ -103,8 +103,8 @@ public struct LeasedLock: Sendable {
             while true {
                 try await Task.sleep(for: lease / 3)
                 let began = ContinuousClock.now
-                guard let isThere = try? await space.renew(token, lease: Timeout(lease)) else { continue }
-                guard isThere else {
+                guard let isPresent = try? await space.renew(token, lease: Timeout(lease)) else { continue }
+                guard isPresent else {
                     ends.remove(token)
                     return waiting.cancel()
                 }

@@ -55,7 +55,7 @@ extension Space {
     /// - Returns: false if the tuple does not exist, or is held.
     @discardableResult
     public func renew(_ id: TupleID, lease: Timeout) async throws(Failure) -> Bool {
-        try await store.renew(id, in: name, lease: lease).isThere
+        try await store.renew(id, in: name, lease: lease).isPresent
     }
 
     /// Replaces the fields of a tuple. Its id and lease stay.

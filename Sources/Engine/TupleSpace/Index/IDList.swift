@@ -9,12 +9,12 @@ package struct IDList: Sendable {
     package var newest: UInt64? { ids.last }
 
     package func contains(_ id: UInt64) -> Bool {
-        var isThere = false
+        var isPresent = false
         ids.forEach(above: id > .min ? id - 1 : nil) { next in
-            isThere = next == id
+            isPresent = next == id
             return false
         }
-        return isThere
+        return isPresent
     }
 
     package mutating func insert(_ id: UInt64) { ids.insert(id) }

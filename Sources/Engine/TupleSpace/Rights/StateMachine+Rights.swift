@@ -163,17 +163,17 @@ extension StateMachine {
             var scan = ByteScan(field)
             return scan.byte() == ValueTag.string && scan.prefixed().isSame(as: caller.name)
         case .exists(let space, let parts):
-            guard parts.contains(.role) else { return isThere(parts, "", in: space, of: tuple, for: caller) == true }
-            return caller.roles.contains { isThere(parts, $0, in: space, of: tuple, for: caller) == true }
+            guard parts.contains(.role) else { return isPresent(parts, "", in: space, of: tuple, for: caller) == true }
+            return caller.roles.contains { isPresent(parts, $0, in: space, of: tuple, for: caller) == true }
         case .absent(let space, let parts):
-            guard parts.contains(.role) else { return isThere(parts, "", in: space, of: tuple, for: caller) == false }
-            return caller.roles.allSatisfy { isThere(parts, $0, in: space, of: tuple, for: caller) == false }
+            guard parts.contains(.role) else { return isPresent(parts, "", in: space, of: tuple, for: caller) == false }
+            return caller.roles.allSatisfy { isPresent(parts, $0, in: space, of: tuple, for: caller) == false }
         }
     }
 
     /// - Returns: whether the space has such a tuple; nil if this cannot be decided, because the tuple in question has no such field, the caller is
     ///   anonymous, or the search examined too many tuples.
-    private func isThere(
+    private func isPresent(
         _ parts: [Condition.Part], _ role: String, in space: String, of tuple: UnsafeRawBufferPointer?,
         for caller: Caller
     ) -> Bool? {
@@ -198,25 +198,25 @@ extension StateMachine {
         }
         // No tuple can equal a template that is larger than a tuple may be.
         guard template.count <= Limits.tupleBytes else { return false }
-        var isThere = false
+        var isPresent = false
         var gaveUp: UInt64?
         let name = Array(space.utf8)
         template.bytes.withUnsafeBytes { template in
             name.withUnsafeBytes { name in
                 gaveUp = tuples.search(template, in: name, examining: Limits.examinedForRights) { _, _ in
-                    isThere = true
+                    isPresent = true
                     return false
                 }
             }
         }
-        return isThere ? true : gaveUp == nil ? false : nil
+        return isPresent ? true : gaveUp == nil ? false : nil
     }
 
     /// Why a caller may not use a right on the tuple with this id; nil if they may. A tuple that they may not read seems not to exist.
     func refusal(
         _ right: Right, ofTuple id: UInt64, in space: UnsafeRawBufferPointer, _ caller: Caller
     ) -> Outcome? {
-        guard isThere(id, in: space) else { return .noMatch }
+        guard isPresent(id, in: space) else { return .noMatch }
         guard rights.hasPolicies else { return nil }
         return tuples.with(id) { space, tuple in
             let reading = permission(.read, in: space, for: caller)

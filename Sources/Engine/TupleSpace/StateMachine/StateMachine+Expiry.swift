@@ -28,7 +28,7 @@ extension StateMachine {
     }
 
     /// Whether a tuple is visible in a space and its lease has not ended. One entry ends only so many leases, so visible tuples may be overdue.
-    func isThere(_ id: UInt64, in space: UnsafeRawBufferPointer) -> Bool {
+    func isPresent(_ id: UInt64, in space: UnsafeRawBufferPointer) -> Bool {
         guard tuples.isVisible(id, in: space) else { return false }
         return tuples.leaseEnd(of: id).map { $0 > leaseTime } ?? true
     }

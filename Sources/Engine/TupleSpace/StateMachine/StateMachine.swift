@@ -99,11 +99,11 @@ public struct StateMachine: Sendable {
     /// The events after a position, in order, at most `limit` (at least 1); nil if the ring no longer reaches back that far.
     public func events(after position: Position, limit: Int) -> [Event]? {
         var events: [Event] = []
-        let isThere = ring.forEach(after: position) { view in
+        let isPresent = ring.forEach(after: position) { view in
             if let event = view.event { events.append(event) }
             return events.count < limit
         }
-        return isThere ? events : nil
+        return isPresent ? events : nil
     }
 
     /// Calls `visit` with the events after a position, in order, until it returns false. Faster than `events` if you need only a few.

@@ -34,7 +34,7 @@ extension TupleStore {
     /// - Returns: false if the reservation has ended. Somebody else may have the tuple by now.
     public func complete(
         _ reservation: ReservationID, key: IdempotencyKey? = nil
-    ) async throws(Failure) -> (isThere: Bool, position: Position) {
+    ) async throws(Failure) -> (isPresent: Bool, position: Position) {
         try await act(.complete, on: reservation, key)
     }
 
@@ -42,7 +42,7 @@ extension TupleStore {
     /// - Returns: false if the reservation has ended.
     public func extend(
         _ reservation: ReservationID, milliseconds: UInt64, key: IdempotencyKey? = nil
-    ) async throws(Failure) -> (isThere: Bool, position: Position) {
+    ) async throws(Failure) -> (isPresent: Bool, position: Position) {
         try await act(.extend(milliseconds: milliseconds), on: reservation, key)
     }
 
@@ -50,13 +50,13 @@ extension TupleStore {
     /// - Returns: false if the reservation has ended.
     public func release(
         _ reservation: ReservationID, key: IdempotencyKey? = nil
-    ) async throws(Failure) -> (isThere: Bool, position: Position) {
+    ) async throws(Failure) -> (isPresent: Bool, position: Position) {
         try await act(.release, on: reservation, key)
     }
 
     private func act(
         _ action: Operation.ReservationAction, on reservation: ReservationID, _ key: IdempotencyKey?
-    ) async throws(Failure) -> (isThere: Bool, position: Position) {
+    ) async throws(Failure) -> (isPresent: Bool, position: Position) {
         let (reply, position) = try await perform(.reservation(reservation, action), key: key)
         switch reply {
         case .done: return (true, position)

@@ -143,7 +143,7 @@ extension TupleStore {
     /// - Returns: false if there is no such tuple, if its lease has ended, or if it is held.
     public func renew(
         _ id: TupleID, in space: String, lease: Timeout, key: IdempotencyKey? = nil
-    ) async throws(Failure) -> (isThere: Bool, position: Position) {
+    ) async throws(Failure) -> (isPresent: Bool, position: Position) {
         let (reply, position) = try await perform(.renew(space: space, id: id, lease: lease), key: key)
         switch reply {
         case .done: return (true, position)

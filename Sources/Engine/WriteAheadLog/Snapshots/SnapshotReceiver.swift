@@ -27,12 +27,12 @@ public struct SnapshotReceiver<Files: FileSystem>: Sendable {
         let name = FileNames.receiving(place)
         let temporary = join(directory, name)
         self.temporary = temporary
-        let isThere = try snapshotStep { () throws(FileSystemError) in try files.list(directory).contains(name) }
-        resumed = isThere ? try Self.soundBytes(temporary, place, cluster, files) : 0
+        let isPresent = try snapshotStep { () throws(FileSystemError) in try files.list(directory).contains(name) }
+        resumed = isPresent ? try Self.soundBytes(temporary, place, cluster, files) : 0
         offset = resumed
         let access: FileAccess = resumed > 0 ? .update : .create
         file = try snapshotStep { () throws(FileSystemError) in try files.open(temporary, access) }
-        if isThere, mutations.contains(.partialSnapshotBelieved) {
+        if isPresent, mutations.contains(.partialSnapshotBelieved) {
             offset = try snapshotStep { () throws(FileSystemError) in try file.size() }
         }
     }

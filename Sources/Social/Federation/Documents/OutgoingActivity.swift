@@ -1,7 +1,7 @@
 import TupleJSON
 import TupleSpace
 
-extension OutgoingAct {
+extension OutboxEntry {
     /// The id of the actor who sends the act, and whose key signs it. Reports come from the site, so that nobody learns who wrote them.
     package func sender(at site: SiteAddress) -> String { action == .report ? site.actor : site.person(person) }
 }
@@ -23,12 +23,12 @@ package struct OutgoingActivity: Sendable {
         case none
     }
 
-    package var act: OutgoingAct
+    package var act: OutboxEntry
     package var object: Object
     /// The ids of the people who are addressed by name, besides the followers.
     package var people: [String] = []
 
-    package init(_ act: OutgoingAct, _ object: Object) { (self.act, self.object) = (act, object) }
+    package init(_ act: OutboxEntry, _ object: Object) { (self.act, self.object) = (act, object) }
 
     /// The complete document, with its context. It is the same for all recipients and at each try.
     package func json(at site: SiteAddress) -> JSON { JSON.object([Documents.context]).adding(body(at: site)) }
@@ -36,7 +36,7 @@ package struct OutgoingActivity: Sendable {
     /// The document without its context.
     func body(at site: SiteAddress) -> JSON { body(of: act.action, at: site) }
 
-    private func body(of action: OutgoingAct.Action, at site: SiteAddress) -> JSON {
+    private func body(of action: OutboxEntry.Action, at site: SiteAddress) -> JSON {
         let (actor, post) = (site.person(act.person), site.post(act.object))
         let everybody: JSON = ["to": .list([Documents.everybody[0]])]
         switch action {
@@ -101,7 +101,7 @@ package struct OutgoingActivity: Sendable {
     }
 
     /// Some servers do not know the undone activity by its id, so it is repeated.
-    private func undo(_ action: OutgoingAct.Action, at site: SiteAddress) -> JSON {
+    private func undo(_ action: OutboxEntry.Action, at site: SiteAddress) -> JSON {
         let undone = body(of: action, at: site)
         var addresses: [JSON.Member] = []
         for name in ["to", "cc"] { if let ids = undone[name] { addresses.append(JSON.Member(name, ids)) } }

@@ -25,7 +25,7 @@ package enum OutgoingCollection {
         _ id: String, of outbox: String, _ notes: [OutgoingNote], next: String?, at site: SiteAddress
     ) -> JSON {
         let activities = notes.map { note in
-            OutgoingActivity(OutgoingAct(.post, by: note.author, object: note.id), .note(note)).body(at: site)
+            OutgoingActivity(OutboxEntry(.post, by: note.author, object: note.id), .note(note)).body(at: site)
         }
         return JSON.object([Documents.context]).adding(
             .members([

@@ -62,7 +62,7 @@ package struct KnownPost: Hashable, Sendable {
 }
 
 /// Something that a person elsewhere did, and that was checked. `Microblog` applies it in one transaction.
-package struct RemoteAct: Sendable {
+package struct VerifiedActivity: Sendable {
     package indirect enum Deed: Sendable {
         /// Follows the person here with this user name.
         case follow(String)
@@ -96,11 +96,11 @@ package struct RemoteAct: Sendable {
     package var deed: Deed
     /// The id of the activity.
     package var id: String
-    /// The SHA-256 of the body: see `ActivityMark`.
+    /// The SHA-256 of the body: see `SeenActivity`.
     package var digest: [UInt8]
 
     /// The id by which the act can be undone: that of the post for posts, because a `Delete` names the post, and else that of the activity. Pass it to
-    /// `ActivityMark.apply`, and the ids in `delete` and `undo` to `ActivityMark.undo`.
+    /// `SeenActivity.apply`, and the ids in `delete` and `undo` to `SeenActivity.undo`.
     package var undoableID: String { if case .post(let note, _) = deed { note.id } else { id } }
 
     package init(_ deed: Deed, by person: RemotePerson, id: String, digest: [UInt8]) {

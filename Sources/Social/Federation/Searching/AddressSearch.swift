@@ -12,7 +12,7 @@ package struct AddressSearch: DocumentSearch {
 
     private enum Stage {
         case document(String)
-        case person(PersonSearch)
+        case person(ActorResolver)
         case note(NoteSearch)
         case done
     }
@@ -79,7 +79,7 @@ package struct AddressSearch: DocumentSearch {
             }
             // The document need not be fetched again.
             if Note.types.isDisjoint(with: document.types) {
-                var search = PersonSearch(id: url, now: now)
+                var search = ActorResolver(id: url, now: now)
                 _ = search.begin()
                 return go(on: search.resume(result), search, known)
             }
@@ -90,12 +90,12 @@ package struct AddressSearch: DocumentSearch {
     }
 
     private mutating func person(named name: String, _ known: some KnownState) -> SearchStep<Found> {
-        var search = PersonSearch(name: name, now: now)
+        var search = ActorResolver(name: name, now: now)
         return go(on: search.begin(), search, known)
     }
 
     private mutating func go(
-        on step: PersonSearch.Step, _ search: PersonSearch, _ known: some KnownState
+        on step: ActorResolver.Step, _ search: ActorResolver, _ known: some KnownState
     ) -> SearchStep<Found> {
         switch step {
         case .fetch(let wanted): fetch(wanted, .person(search), known)

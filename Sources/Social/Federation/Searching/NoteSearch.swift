@@ -4,7 +4,7 @@ import TupleJSON
 struct NoteSearch: DocumentSearch {
     private enum Stage {
         case document(String)
-        case author(PersonSearch, Note)
+        case author(ActorResolver, Note)
         case done
     }
 
@@ -68,12 +68,12 @@ struct NoteSearch: DocumentSearch {
         if let author = authors[note.author] ?? known.person(id: note.author) {
             return finish(known.refuses(author) ? .nothing : .found(FetchedNote(note, by: author)))
         }
-        var search = PersonSearch(id: note.author, now: now)
+        var search = ActorResolver(id: note.author, now: now)
         return go(on: search.begin(), search, note, known)
     }
 
     private mutating func go(
-        on step: PersonSearch.Step, _ search: PersonSearch, _ note: Note, _ known: some KnownState
+        on step: ActorResolver.Step, _ search: ActorResolver, _ note: Note, _ known: some KnownState
     ) -> SearchStep<FetchedNote> {
         switch step {
         case .fetch(let wanted) where known.allows(wanted.url):

@@ -3,7 +3,7 @@ struct HostProgress: Sendable {
     /// The try of one act, until the act is settled or another one comes first.
     struct Attempt: Sendable {
         let act: UInt64
-        var isUnderWay = false
+        var isInFlight = false
         /// An inbox has moved, so fetch the people again first. `isRefreshed` says that this was done.
         var needsRefresh = false
         var isRefreshed = false
@@ -11,7 +11,7 @@ struct HostProgress: Sendable {
 
     /// The state of an act that was sent beside the first one in the queue.
     enum Companion: Sendable {
-        case underWay, done
+        case inFlight, done
         /// The act is tried again when it is the first one.
         case failed
     }
@@ -23,7 +23,7 @@ struct HostProgress: Sendable {
     /// needs no memory for each act.
     private(set) var isBehind = false
     var attempt: Attempt?
-    /// Acts that need not wait for the first one: see `Courier.follows`.
+    /// Acts that need not wait for the first one: see `DeliveryScheduler.follows`.
     private(set) var companions: [UInt64: Companion] = [:]
     /// Acts that are retried separately, oldest first.
     var late: [LateRecord] = []
@@ -78,7 +78,7 @@ struct HostProgress: Sendable {
     /// - Returns: false if the act was begun before.
     mutating func beginCompanion(_ act: UInt64) -> Bool {
         guard companions[act] == nil else { return false }
-        companions[act] = .underWay
+        companions[act] = .inFlight
         return true
     }
 
@@ -93,7 +93,7 @@ struct HostProgress: Sendable {
             case .done:
                 queue.removeFirst()
                 record.sent = max(record.sent, first)
-            case .underWay: return attempt = Attempt(act: first, isUnderWay: true)
+            case .inFlight: return attempt = Attempt(act: first, isInFlight: true)
             case .failed: return
             }
         }
@@ -125,7 +125,7 @@ struct HostProgress: Sendable {
         let silence = now - min(now, record.silentSince)
         record.nextTry = now + Self.pause(record.failures, silence: silence, wanted: pause, for: record.host)
         lastFailure = now
-        attempt?.isUnderWay = false
+        attempt?.isInFlight = false
     }
 
     /// The server has sent something, so it is tried again at once. If it sends much but never answers, that happens once a minute.

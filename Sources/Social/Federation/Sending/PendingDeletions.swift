@@ -7,7 +7,7 @@ struct PendingDeletions: Sendable {
     /// The acts by the ids of their posts.
     private var acts: [UInt64: UInt64] = [:]
 
-    mutating func add(_ act: OutgoingAct) {
+    mutating func add(_ act: OutboxEntry) {
         times[act.id] = TupleID(act.id).milliseconds + FederationLimits.deletionMilliseconds
         acts[act.object] = act.id
     }

@@ -26,7 +26,7 @@ package struct SignerCheck: Sendable {
     private let now: UInt64
     private let remembered: RemotePerson?
     private var signature: RequestSignature?
-    private var search: PersonSearch?
+    private var search: ActorResolver?
     private var fetches = 0
 
     /// - Parameters:
@@ -53,7 +53,7 @@ package struct SignerCheck: Sendable {
             // The signer may have a new key. But each forged request would cause a fetch.
             if signer.fetched + FederationLimits.keyMilliseconds > now { return .answer(401) }
         }
-        var search = PersonSearch(id: signature.keyID, keyID: signature.keyID, now: now)
+        var search = ActorResolver(id: signature.keyID, keyID: signature.keyID, now: now)
         return go(on: search.begin(), search, known)
     }
 
@@ -66,7 +66,7 @@ package struct SignerCheck: Sendable {
         signature?.isValid(for: request, by: signer.key, host: site.host) == true
     }
 
-    private mutating func go(on step: PersonSearch.Step, _ search: PersonSearch, _ known: some KnownState) -> Step {
+    private mutating func go(on step: ActorResolver.Step, _ search: ActorResolver, _ known: some KnownState) -> Step {
         self.search = nil
         // The key is enough, so nobody need ask for the name.
         if var signer = search.candidate {

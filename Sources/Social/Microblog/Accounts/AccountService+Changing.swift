@@ -31,7 +31,7 @@ extension AccountService {
     ///   - body: changes the account and returns the step that logs it, if any.
     func change(
         _ name: AccountName, as user: SignedInUser, atLeast role: Account.Role, asking steps: [Transaction.Step] = [],
-        telling deed: PublicDeed, _ body: (inout Account) -> Transaction.Step?
+        telling deed: LocalAction, _ body: (inout Account) -> Transaction.Step?
     ) async throws -> Account {
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         var changed = account
@@ -96,7 +96,7 @@ extension AccountService {
         }
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         try user.checkMayModerate(account)
-        let deed = PublicDeed.suspend(account.name)
+        let deed = LocalAction.suspend(account.name)
         let changed = try await change(
             name, as: user, atLeast: .moderator, asking: steps, telling: standing == .active ? .undo(deed) : deed
         ) { account in
@@ -125,7 +125,7 @@ extension AccountService {
                 : .auditEntry("suspend", who, account.name, reason),
         ]
         let template = Template(account.fields.map { .literal($0) })
-        let deed = PublicDeed.suspend(account.name)
+        let deed = LocalAction.suspend(account.name)
         let results = try await database.act(
             if: .read(space: BlogSpaces.accounts, .init(template)), steps,
             telling: changed.standing == account.standing ? .nothing : changed.standing == .active ? .undo(deed) : deed)

@@ -153,7 +153,7 @@ extension BlogIndex.State {
         guard case .record(let record)? = facts[id], let word = record.values.first?.text else { return nil }
         var topic = FeaturedTopic(id: TupleID(id), name: word)
         guard let posts = person(name)?.posts, let there = topics[key]?.posts else { return topic }
-        let isForAll = mayKnow(nil)
+        let isForAll = canRead(nil)
         // A program may have written any number of posts.
         var rest = 10_000
         posts.forEach(newestFirst: true) { post in

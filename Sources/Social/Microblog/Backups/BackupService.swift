@@ -36,7 +36,7 @@ package final class BackupService: BlogService {
     /// A backup that takes longer probably hangs. Then other servers can make one, and the warnings go on.
     private static let longestMilliseconds: UInt64 = 6 * 3_600_000
     /// How long people, and a server that stops, wait for the disk.
-    private let patience: Duration
+    private let timeout: Duration
     /// More copies would only wait for the same disk.
     private static let copiesAtOnce = 4
 
@@ -44,9 +44,9 @@ package final class BackupService: BlogService {
     private static let restartDelay = Duration.seconds(4)
 
     init(
-        database: BlogDatabase, site: SiteService, store: (any SiteBackups)?, patience: Duration = .seconds(15)
+        database: BlogDatabase, site: SiteService, store: (any SiteBackups)?, timeout: Duration = .seconds(15)
     ) {
-        (self.database, self.site, self.store, self.patience) = (database, site, store, patience)
+        (self.database, self.site, self.store, self.timeout) = (database, site, store, timeout)
         claim = Claim([.string("backup")], in: BlogSpaces.settings, of: database)
         watch = store.map { BackupWatch(site: site, store: $0) }
     }
@@ -67,7 +67,7 @@ package final class BackupService: BlogService {
             return (true, state.lastBackup)
         }
         guard let store, isFirst else { return }
-        _ = try? await result(within: patience) { [self] in
+        _ = try? await result(within: timeout) { [self] in
             defer { state.withLock { $0.copies -= 1 } }
             try await store.copyLatestState(beside: last)
         }
@@ -77,7 +77,7 @@ package final class BackupService: BlogService {
     /// - Throws: also if the place does not answer.
     package func saved() async throws -> [SavedBackup] {
         guard let store else { return [] }
-        guard let backups = try await result(within: patience, of: { try await store.backups() }) else {
+        guard let backups = try await result(within: timeout, of: { try await store.backups() }) else {
             throw BlogError(.outOfOrder, "\(store.place) does not answer")
         }
         return backups
@@ -173,7 +173,7 @@ package final class BackupService: BlogService {
     /// Neither a deleted file nor a removed server causes an event here.
     private func watchLastBackup(every pause: Duration) async {
         repeat {
-            await watch?.check(within: patience)
+            await watch?.check(within: timeout)
             if index.isComplete, let now = clock.certainNow { await replaceLostBackup(now) }
         } while (try? await Task.sleep(for: pause)) != nil
     }

@@ -27,13 +27,13 @@ final class BackupWatch: Sendable {
     init(site: SiteService, store: any SiteBackups) { (self.site, self.store) = (site, store) }
 
     /// Looks for the last backup, and corrects its record. If the disk or the cluster does not answer in time, the record stays as it is.
-    func check(within patience: Duration) async {
+    func check(within timeout: Duration) async {
         let isFirst = state.withLock { state in
             defer { state.isLooking = true }
             return !state.isLooking
         }
         guard isFirst else { return }
-        _ = try? await result(within: patience) { [self] in
+        _ = try? await result(within: timeout) { [self] in
             defer { state.withLock { $0.isLooking = false } }
             try await correctRecord()
         }

@@ -24,7 +24,7 @@ package struct BackOff: Sendable {
     /// - patience: counts from the first refusal.
     /// - Throws: any other error at once, and `busy` if the time is over or the task is cancelled.
     package static func whileBusy<Result, Problem: Error>(
-        for patience: Duration = .seconds(60), _ request: () async throws(Problem) -> Result
+        for timeout: Duration = .seconds(60), _ request: () async throws(Problem) -> Result
     ) async throws(Problem) -> Result {
         var end: ContinuousClock.Instant?
         var pauses = BackOff()
@@ -33,7 +33,7 @@ package struct BackOff: Sendable {
                 return try await request()
             } catch {
                 let retry = ContinuousClock.now + pauses.next()
-                let last = end ?? ContinuousClock.now + patience
+                let last = end ?? ContinuousClock.now + timeout
                 end = last
                 // The sleep throws only if the task is cancelled. The caller then gets the refusal, too.
                 guard (error as? Failure)?.code == .busy, retry < last, (try? await Task.sleep(until: retry)) != nil

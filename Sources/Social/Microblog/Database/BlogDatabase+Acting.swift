@@ -10,12 +10,12 @@ extension BlogDatabase {
     /// - Returns: the result of each step; nil if the guard found nothing.
     func act(
         as credential: Credential = .user(BlogSpaces.server), if guarded: Transaction.Guard,
-        _ steps: [Transaction.Step], telling deed: PublicDeed? = nil, by person: AccountName? = nil,
+        _ steps: [Transaction.Step], telling deed: LocalAction? = nil, by person: AccountName? = nil,
         key: IdempotencyKey? = nil
     ) async throws -> [Reply]? {
         let store = store.acting(as: credential)
         let acts = try await self.steps(telling: deed, in: steps, by: person, as: credential)
-        let done = try await PublicDeed.$current.withValue(deed) {
+        let done = try await LocalAction.$current.withValue(deed) {
             try await store.run(Transaction([.init(guarded, steps + acts)]), key: key).done
         }
         guard let results = done?.results.dropFirst().prefix(steps.count) else { return nil }
@@ -27,7 +27,7 @@ extension BlogDatabase {
     /// - guarded: replaces the check of the user's session.
     /// - Returns: the result of each step.
     func act(
-        as user: SignedInUser, _ steps: [Transaction.Step], telling deed: PublicDeed? = nil,
+        as user: SignedInUser, _ steps: [Transaction.Step], telling deed: LocalAction? = nil,
         key: IdempotencyKey? = nil, authorizedBy guarded: Transaction.Guard? = nil
     ) async throws -> [Reply] {
         let results = try await act(
@@ -42,7 +42,7 @@ extension BlogDatabase {
     /// - guarded: replaces the check of the user's session.
     func act(
         as user: SignedInUser, atLeast role: Account.Role, _ steps: [Transaction.Step],
-        telling deed: PublicDeed? = nil, key: IdempotencyKey? = nil, authorizedBy guarded: Transaction.Guard? = nil
+        telling deed: LocalAction? = nil, key: IdempotencyKey? = nil, authorizedBy guarded: Transaction.Guard? = nil
     ) async throws -> [Reply] {
         guard user.role >= role else { throw BlogError.needs(role) }
         let account = Account.template(of: user.account, as: role > .user ? user.account.role : nil)

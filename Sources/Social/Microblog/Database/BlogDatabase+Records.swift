@@ -111,7 +111,7 @@ extension BlogDatabase {
     /// - Returns: the id of the fact's tuple, if the fact is set now.
     @discardableResult
     func set(
-        _ fact: Fact, _ isSet: Bool, as user: SignedInUser, telling deed: PublicDeed? = nil,
+        _ fact: Fact, _ isSet: Bool, as user: SignedInUser, telling deed: LocalAction? = nil,
         with more: [Transaction.Step] = [], lease: Timeout = .forever
     ) async throws -> TupleID? {
         let template = Transaction.TemplateExpression(fact.template)

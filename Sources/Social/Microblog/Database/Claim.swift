@@ -120,16 +120,16 @@ package struct Claim: Sendable {
     ///   - failed: called if this server cannot find out the state. It tries again at its next turn.
     ///   - work: has to take the claim itself. It returns false if a server may still have to do the work.
     package func whenFree<Time: Clock>(
-        after servers: Int, every turn: Duration, within patience: Duration, by clock: Time = ContinuousClock(),
+        after servers: Int, every turn: Duration, within timeout: Duration, by clock: Time = ContinuousClock(),
         failed: (Failure) -> Void = { _ in }, _ work: () async -> Bool
     ) async where Time.Duration == Duration {
-        var end = clock.now.advanced(by: patience)
+        var end = clock.now.advanced(by: timeout)
         var (rest, failures) = (turn * servers, 0)
         while (try? await clock.sleep(for: rest)) != nil, clock.now < end {
             do throws(Failure) {
                 switch try await state() {
                 case .done: return
-                case .claimed: (end, failures) = (clock.now.advanced(by: patience), 0)
+                case .claimed: (end, failures) = (clock.now.advanced(by: timeout), 0)
                 case .free:
                     if await work() { return }
                     failures += 1

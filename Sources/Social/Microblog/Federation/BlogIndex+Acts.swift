@@ -22,7 +22,7 @@ extension BlogIndex.State {
     func isSent(_ post: UInt64) -> Bool {
         guard federation.posts[post] == nil, let author = author(ofPost: post), isFromHere(author) else { return false }
         guard let limited = limited[post] else { return isForAll(post) }
-        guard !limited.isOld, !isPrivate(topic: limited.topic) else { return false }
+        guard !limited.isBackfilled, !isPrivate(topic: limited.topic) else { return false }
         switch limited.visibility {
         case .public, .unlisted: return true
         // Nothing may leave any more once everybody can become a follower.
@@ -49,7 +49,7 @@ extension BlogIndex.State {
             $0.value.first == TopicRight.isPrivate && TopicTable.key($0.value[1]) == topic
         }
         // An imported post has an old id, but its tuple is from the time of the import.
-        let written = limited.map { $0.isOld ? $0.tuple : post } ?? post
+        let written = limited.map { $0.isBackfilled ? $0.tuple : post } ?? post
         return closed.keys.min().map { written < $0 } ?? true
     }
 
@@ -59,13 +59,13 @@ extension BlogIndex.State {
     ///   - person: who acts; nil if only the deed names somebody.
     ///   - isByServer: whether the transaction runs with a server's rights.
     func acts(
-        telling deed: PublicDeed, in steps: [Transaction.Step], by person: AccountName?, isByServer: Bool
+        telling deed: LocalAction, in steps: [Transaction.Step], by person: AccountName?, isByServer: Bool
     ) -> [Transaction.Step] {
-        func act(_ action: OutgoingAct.Action, by name: AccountName? = nil, on id: TupleID? = nil) -> OutgoingAct {
-            OutgoingAct(
+        func act(_ action: OutboxEntry.Action, by name: AccountName? = nil, on id: TupleID? = nil) -> OutboxEntry {
+            OutboxEntry(
                 action, by: (name ?? person)?.text ?? "", isByServer: isByServer, object: id?.rawValue ?? 0)
         }
-        func profile(of name: AccountName) -> OutgoingAct { act(.profile, by: name, on: accounts[name.key]?.id) }
+        func profile(of name: AccountName) -> OutboxEntry { act(.profile, by: name, on: accounts[name.key]?.id) }
         // The account's tuple, which the transaction replaces.
         let account = steps.lazy.compactMap { step -> Transaction.Field? in
             if case .replace(let number, _) = step { .id(ofStep: number) } else { nil }
@@ -124,7 +124,7 @@ extension BlogIndex.State {
 
     /// Whether other servers learn of a new post.
     private func mayLeave(_ post: Post?) -> Bool {
-        guard let post, !post.isOld, isFromHere(post.user) else { return false }
+        guard let post, !post.isBackfilled, isFromHere(post.user) else { return false }
         switch post.visibility {
         case .public, .unlisted: break
         case .private: guard post.limited?.isShared ?? false, requests.approves(post.user) else { return false }
@@ -135,7 +135,7 @@ extension BlogIndex.State {
 
     /// The action that tells of a fact; nil if nobody elsewhere needs to know.
     /// - deed: says whether the fact is set or taken.
-    private func action(of fact: Fact, _ deed: PublicDeed) -> OutgoingAct.Action? {
+    private func action(of fact: Fact, _ deed: LocalAction) -> OutboxEntry.Action? {
         let isUndone = if case .undo = deed { true } else { false }
         switch fact {
         case .favourite(_, _, let author): return author.isRemote ? isUndone ? .undoLike : .like : nil
@@ -154,7 +154,7 @@ extension BlogIndex.State {
     /// Nobody learns of a deletion that was undone within a minute. After that, the tuple is gone, and the deletion was sent.
     private static func endOfDeletion(of id: TupleID, by author: AccountName) -> Transaction.Step {
         // The other fields say who must learn of it.
-        let fields = OutgoingAct(.deleting, by: author.text, isByServer: true, object: id.rawValue).fields.prefix(3)
+        let fields = OutboxEntry(.deleting, by: author.text, isByServer: true, object: id.rawValue).fields.prefix(3)
         return .takeIfAny(
             space: FederationSpaces.out, .init(Template(fields.map { .literal($0) } + [.any, .any])))
     }
@@ -236,7 +236,7 @@ extension BlogDatabase {
     /// The steps that tell other servers what a transaction does. There are none unless federation is on.
     /// - Parameters: see `BlogIndex.State.acts`.
     func steps(
-        telling deed: PublicDeed?, in steps: [Transaction.Step], by person: AccountName?, as credential: Credential
+        telling deed: LocalAction?, in steps: [Transaction.Step], by person: AccountName?, as credential: Credential
     ) async throws(Failure) -> [Transaction.Step] {
         guard let deed, deed != .nothing, try await isFederated() else { return [] }
         let isByServer = credential == .user(BlogSpaces.server)
@@ -259,7 +259,7 @@ extension BlogDatabase {
     }
 
     /// Tells other servers of an action that was finished after its transaction. They may have received the former state.
-    func tellAgain(_ deed: PublicDeed, as user: SignedInUser) async throws {
+    func tellAgain(_ deed: LocalAction, as user: SignedInUser) async throws {
         let steps = try await steps(telling: deed, in: [], by: user.name, as: .user(BlogSpaces.server))
         if !steps.isEmpty { _ = try await server.run(Transaction([.init(.always, steps)])) }
     }

@@ -116,7 +116,7 @@ struct FederationIndex: Sendable {
     }
 
     /// Whether a rule may block people who are known here.
-    var mayKnowBlockedPeople: Bool { blocks != settledBlocks }
+    var canReadBlockedUsers: Bool { blocks != settledBlocks }
 
     /// Notes that a search found nobody.
     /// - blocks: the number of `blocks` when the search began.
@@ -125,9 +125,9 @@ struct FederationIndex: Sendable {
     // MARK: - Changing
 
     /// - Returns: whether this is a tuple about federation in the settings.
-    mutating func change(setting fields: [Value], _ id: UInt64, isThere: Bool) -> Bool {
+    mutating func change(setting fields: [Value], _ id: UInt64, isPresent: Bool) -> Bool {
         if let new = FederationSetting(fields) {
-            if isThere {
+            if isPresent {
                 if setting?.id ?? 0 <= id { setting = (id, new) }
             } else if setting?.id == id {
                 setting = nil
@@ -135,7 +135,7 @@ struct FederationIndex: Sendable {
             return true
         }
         guard let sealed = Self.sealedKey(fields) else { return false }
-        if isThere { key = (id, sealed) } else if key?.id == id { key = nil }
+        if isPresent { key = (id, sealed) } else if key?.id == id { key = nil }
         return true
     }
 
@@ -145,25 +145,25 @@ struct FederationIndex: Sendable {
     }
 
     /// - secret: signs the addresses of pictures.
-    mutating func change(_ space: String, _ stored: StoredTuple, isThere: Bool, _ secret: [UInt8]?) {
+    mutating func change(_ space: String, _ stored: StoredTuple, isPresent: Bool, _ secret: [UInt8]?) {
         let (id, fields) = (stored.id.rawValue, stored.tuple.fields)
         if space == FederationSpaces.rules {
-            if let id = RuleImport.id(ofConfirmed: fields) { rules.change(import: id, isThere: isThere) }
+            if let id = RuleImport.id(ofConfirmed: fields) { rules.change(import: id, isPresent: isPresent) }
             guard let rule = HostRule(fields) else { return }
-            rules.change(rule, id, isThere: isThere, upTo: Self.room * FederationLimits.rules)
-            if isThere, rule.kind == .block { blocks += 1 }
+            rules.change(rule, id, isPresent: isPresent, upTo: Self.room * FederationLimits.rules)
+            if isPresent, rule.kind == .block { blocks += 1 }
         } else if let follow = RemoteFollow(fields) {
-            change(follow, id, isThere: isThere)
+            change(follow, id, isPresent: isPresent)
         } else if let person = RemotePerson(fields) {
-            if isThere { add(person, id, secret) } else { remove(person, id) }
+            if isPresent { add(person, id, secret) } else { remove(person, id) }
         }
     }
 
-    private mutating func change(_ follow: RemoteFollow, _ id: UInt64, isThere: Bool) {
+    private mutating func change(_ follow: RemoteFollow, _ id: UInt64, isPresent: Bool) {
         let (name, other) = (AccountName(follow.follower), AccountName(follow.followed))
         // `FollowRequests` has the follows of people elsewhere.
         guard !other.isRemote else { return }
-        if isThere {
+        if isPresent {
             guard followed.count < Self.room * FederationLimits.people || followed[name] != nil else { return }
             let wasLinked = isLinked(name)
             followers[other, default: [:]][name] = Follow(tuple: id, id: follow.id)
@@ -260,17 +260,17 @@ struct FederationIndex: Sendable {
         if !isLinked(AccountName(person.name)) { lost.append(person) }
     }
 
-    var hasChores: Bool { !unlinked.isEmpty || !lost.isEmpty }
+    var hasMaintenance: Bool { !unlinked.isEmpty || !lost.isEmpty }
 
     /// The people whose tuples need a lease, and those whose tuples must be written again.
-    mutating func takeChores() -> (unlinked: [Known], lost: [RemotePerson]) {
+    mutating func takeMaintenance() -> (unlinked: [Known], lost: [RemotePerson]) {
         defer { (unlinked, lost) = ([], []) }
         return (unlinked.sorted().compactMap { people[$0] }, lost)
     }
 
     /// Keeps chores for later that could not be done.
-    mutating func putBack(_ chores: (unlinked: [Known], lost: [RemotePerson])) {
-        unlinked.formUnion(chores.unlinked.map(\.account.name).filter { !isLinked($0) })
-        lost += chores.lost
+    mutating func putBack(_ maintenance: (unlinked: [Known], lost: [RemotePerson])) {
+        unlinked.formUnion(maintenance.unlinked.map(\.account.name).filter { !isLinked($0) })
+        lost += maintenance.lost
     }
 }

@@ -27,7 +27,7 @@ extension FederationService {
                 let link = RemoteFollow.template(of: record.by.text, by: follower.text)
                 let stored = try await server.read(
                     link, from: FederationSpaces.people, timeout: .none, consistency: .local)
-                var accept = OutgoingAct(.accept, by: record.by.text, isByServer: true, object: follow.id.rawValue)
+                var accept = OutboxEntry(.accept, by: record.by.text, isByServer: true, object: follow.id.rawValue)
                 (accept.to, accept.uri) = ([follower.text], stored.tuple.flatMap { RemoteFollow($0.tuple.fields) }?.id)
                 steps.append(accept.step())
             }

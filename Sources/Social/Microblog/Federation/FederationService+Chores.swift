@@ -14,7 +14,7 @@ extension FederationService {
                 continue
             }
             do {
-                try await doChores()
+                try await runMaintenance()
                 pauses.reset()
             } catch {
                 // The cluster does not announce the end of an overload, so wait longer each time. The sleep throws only if the task is cancelled.
@@ -43,7 +43,7 @@ extension FederationService {
         try? await Task.sleep(for: .seconds(1))
     }
 
-    func doChores() async throws {
+    func runMaintenance() async throws {
         try await nameCluster()
         if isRealSite, setting?.state == .on { _ = try await makeKey() }
         if isRealSite, setting?.state == .off { try await dismissFollowers() }
@@ -120,7 +120,7 @@ extension FederationService {
         for (name, follower, follow) in follows {
             let record = RemoteFollow(of: name.text, by: follower.text, id: follow.id)
             let fact = Fact.follow(by: follower, name)
-            var act = OutgoingAct(.reject, by: name.text, isByServer: true, object: follow.tuple)
+            var act = OutboxEntry(.reject, by: name.text, isByServer: true, object: follow.tuple)
             (act.to, act.uri) = ([follower.text], follow.id)
             steps += [
                 .take(space: FederationSpaces.people, .init(Template(record.fields.map { .literal($0) }))),
@@ -133,7 +133,7 @@ extension FederationService {
     // MARK: - People
 
     private func forgetBlockedPeople() async throws {
-        guard index.read(\.federation.mayKnowBlockedPeople) else { return }
+        guard index.read(\.federation.canReadBlockedUsers) else { return }
         let (blocks, find) = index.read { ($0.federation.blocks, $0.federation.blockedPeople) }
         let people = find(100)
         if people.isEmpty { index.change { $0.federation.noteNobodyBlocked(at: blocks) } }
@@ -142,26 +142,28 @@ extension FederationService {
 
     /// Gives people a lease whom no follow links to anybody here any more. Without one, they would stay for ever.
     private func renewPeople() async throws {
-        guard index.read(\.federation.hasChores) else { return }
-        var chores: (unlinked: [FederationIndex.Known], lost: [RemotePerson]) = ([], [])
-        index.change { chores = $0.federation.takeChores() }
+        guard index.read(\.federation.hasMaintenance) else { return }
+        var maintenance: (unlinked: [FederationIndex.Known], lost: [RemotePerson]) = ([], [])
+        index.change { maintenance = $0.federation.takeMaintenance() }
         // All servers have the same chores at the same time, so all of them fail if there is no leader then. What is left must be done later: otherwise,
         // some people would stay for ever, and others would get no more posts.
         defer {
-            if !chores.unlinked.isEmpty || !chores.lost.isEmpty { index.change { $0.federation.putBack(chores) } }
+            if !maintenance.unlinked.isEmpty || !maintenance.lost.isEmpty {
+                index.change { $0.federation.putBack(maintenance) }
+            }
         }
-        while let known = chores.unlinked.last {
+        while let known = maintenance.unlinked.last {
             let lease = Timeout.milliseconds(FederationLimits.personMilliseconds)
             _ = try await server.renew(TupleID(known.tuple), in: FederationSpaces.people, lease: lease)
-            chores.unlinked.removeLast()
+            maintenance.unlinked.removeLast()
         }
         // The lease came too late, because the person followed somebody again at that moment. Or their posts stay longer than they did. If somebody
         // else has the name now, the former owner must not take it back.
-        while let person = chores.lost.last {
+        while let person = maintenance.lost.last {
             let name = AccountName(person.name)
             let isMissed = index.read { $0.hasPosts(by: name) || $0.federation.isLinked(name) }
             if isMissed, !isBlocked(person), self.person(name) == nil { try await remember(person) }
-            chores.lost.removeLast()
+            maintenance.lost.removeLast()
         }
     }
 
@@ -184,11 +186,11 @@ extension FederationService {
         let old = Page(limit: 1, before: clock.firstID(at: now - min(now, 2 * FederationLimits.actMilliseconds)))
         guard
             try await !server.readAll(
-                OutgoingAct.template, from: FederationSpaces.out, page: old, consistency: .local
+                OutboxEntry.template, from: FederationSpaces.out, page: old, consistency: .local
             ).tuples.isEmpty
         else { return }
         let page = Page(limit: Limits.pageTuples, before: old.before)
-        while try await server.takeAll(OutgoingAct.template, from: FederationSpaces.out, page: page).more {}
+        while try await server.takeAll(OutboxEntry.template, from: FederationSpaces.out, page: page).more {}
     }
 }
 

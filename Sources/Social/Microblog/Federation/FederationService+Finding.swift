@@ -28,9 +28,9 @@ extension FederationService {
     private static let searches = 30
     private static let searchMilliseconds: UInt64 = 300_000
     /// How long people wait for another server. The search goes on, so the next one may find the result here.
-    private static let patience = Duration.seconds(10)
+    private static let timeout = Duration.seconds(10)
     /// The same for pages that can be shown without an answer.
-    private static let shortPatience = Duration.seconds(2)
+    private static let shortTimeout = Duration.seconds(2)
     /// The same profile or thread is fetched at most once in this time.
     private static let refreshMilliseconds: UInt64 = 600_000
 
@@ -53,7 +53,7 @@ extension FederationService {
         if let known = known(at: address) {
             switch known {
             case .person(let name): Task { await refresh(name, for: user) }
-            case .post(let id) where !index.read({ $0.mayKnow(id.rawValue, user.name) }):
+            case .post(let id) where !index.read({ $0.canRead(id.rawValue, user.name) }):
                 throw Self.nothing(at: address)
             default: break
             }
@@ -68,7 +68,7 @@ extension FederationService {
             throw BlogError(
                 .tooMany, "You can search other servers \(Self.searches) times in five minutes. Try again later.")
         }
-        switch await result(within: Self.patience, of: { await finder.find(address) }) ?? .silence {
+        switch await result(within: Self.timeout, of: { await finder.find(address) }) ?? .silence {
         case .nothing: throw Self.nothing(at: address)
         case .silence: throw BlogError(.outOfOrder, "\(host) does not answer. Check the name, or try again later.")
         case let found: return found
@@ -108,7 +108,7 @@ extension FederationService {
     package func completeThread(around post: TupleID, for user: SignedInUser) async {
         let posts = index.read { state -> [UInt64] in
             let id = state.boosts[post.rawValue]?.post ?? post.rawValue
-            guard state.mayKnow(id, user.name), state.isThere(id) else { return [] }
+            guard state.canRead(id, user.name), state.isPresent(id) else { return [] }
             // Further posts may be missing above the first one that is here.
             let first = state.ancestors(of: id, upTo: BlogIndex.State.threadLimit).first ?? id
             return Set([first, id]).filter { state.federation.posts[$0] != nil }.sorted()
@@ -130,7 +130,7 @@ extension FederationService {
             }
             return isNew
         }
-        if isNew { _ = await result(within: Self.shortPatience) { await body(finder) } }
+        if isNew { _ = await result(within: Self.shortTimeout) { await body(finder) } }
     }
 
     /// The result of some work, or nil if that takes longer. The work goes on.

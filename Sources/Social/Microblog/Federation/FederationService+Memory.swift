@@ -58,7 +58,7 @@ extension FederationService {
     }
 }
 
-extension RemoteAct.Deed {
+extension VerifiedActivity.Deed {
     /// Whether the deed removes more than it stores, or answers somebody here. Such deeds are applied however full the memory is.
     var needsNoRoom: Bool {
         switch self {

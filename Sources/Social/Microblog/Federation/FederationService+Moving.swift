@@ -137,7 +137,7 @@ extension FederationService {
 
     /// Stores where somebody has moved. The servers then move the follows, some hundred at a time: see `moveFollows`.
     /// - Returns: false if the new account is gone.
-    func move(to successor: Successor, _ act: RemoteAct, _ steps: inout NumberedSteps) async throws -> Bool {
+    func move(to successor: Successor, _ act: VerifiedActivity, _ steps: inout NumberedSteps) async throws -> Bool {
         var old = act.person
         let new: AccountName
         switch successor {
@@ -247,7 +247,7 @@ extension BlogIndex.State {
             steps.add(FederationService.endOfFollow(of: followed, by: follower))
         }
         guard new.isRemote else { return }
-        var block = OutgoingAct(.block, by: name.text, isByServer: true)
+        var block = OutboxEntry(.block, by: name.text, isByServer: true)
         block.to = [new.text]
         steps.add(block.step(object: .id(ofStep: written)))
     }
@@ -260,7 +260,7 @@ extension BlogIndex.State {
         let taken = steps.add(.take(space: former.space, .init(former.template)))
         if old.isRemote {
             steps.add(FederationService.endOfFollow(of: old, by: follower))
-            var undo = OutgoingAct(.undoFollow, by: follower.text, isByServer: true)
+            var undo = OutboxEntry(.undoFollow, by: follower.text, isByServer: true)
             undo.to = [old.text]
             steps.add(undo.step(object: .id(ofStep: taken)))
         }
@@ -269,7 +269,7 @@ extension BlogIndex.State {
         let follow = Fact.follow(by: follower, new)
         let written = steps.add(.write(follow.fields, to: follow.space))
         if new.isRemote {
-            var act = OutgoingAct(.follow, by: follower.text, isByServer: true)
+            var act = OutboxEntry(.follow, by: follower.text, isByServer: true)
             act.to = [new.text]
             steps.add(act.step(object: .id(ofStep: written)))
         }

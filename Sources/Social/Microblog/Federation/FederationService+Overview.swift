@@ -77,8 +77,8 @@ extension FederationService {
         var (page, count) = (Page(limit: Limits.pageTuples, after: TupleID(sent)), 0)
         while count < Self.countedActs {
             let (tuples, next, _) = try await server.readAll(
-                OutgoingAct.template, from: FederationSpaces.out, page: page, consistency: .local)
-            count += tuples.count { OutgoingAct($0) != nil }
+                OutboxEntry.template, from: FederationSpaces.out, page: page, consistency: .local)
+            count += tuples.count { OutboxEntry($0) != nil }
             guard let next else { break }
             page = page.behind(next)
         }

@@ -11,7 +11,7 @@ extension FederationService {
     /// Stores a person, or replaces what is known of them. Their API id follows from the name.
     /// - post: an act about a post that mentions the person, who was unknown when it was written. The same transaction sends the post to them, too:
     ///   otherwise, they would never get it if this server died in between.
-    package func remember(_ person: RemotePerson, telling post: OutgoingAct? = nil) async throws {
+    package func remember(_ person: RemotePerson, telling post: OutboxEntry? = nil) async throws {
         for attempt in 0..<8 {
             var steps = NumberedSteps()
             let known = try await self.steps(toRemember: person, in: &steps, isLinked: isLinked(person.name))
@@ -21,7 +21,7 @@ extension FederationService {
                 _ = try await server.renew(known, in: FederationSpaces.people, lease: lease)
             }
             if let post, [.post, .edit].contains(post.action), setting?.state == .on {
-                var act = OutgoingAct(post.action, by: post.person, isByServer: true, object: post.object)
+                var act = OutboxEntry(post.action, by: post.person, isByServer: true, object: post.object)
                 act.to = [person.name]
                 steps.add(act.step())
             }
@@ -95,7 +95,7 @@ extension FederationService {
 
     /// Runs a transaction of the server, and waits until this server's index has its effects. Nobody elsewhere has to learn of them.
     func run(_ transaction: Transaction) async throws {
-        let done = try await PublicDeed.$current.withValue(.nothing) { try await server.run(transaction).done }
+        let done = try await LocalAction.$current.withValue(.nothing) { try await server.run(transaction).done }
         guard let done else { return }
         let alternative = transaction.alternatives[done.alternative]
         await database.waitForIndex(

@@ -29,8 +29,8 @@ extension FederationService {
     /// How often an act is tried if other servers change the same data at the same time.
     private static let tries = 8
 
-    /// Applies an act in one transaction, with its `ActivityMark`.
-    package func apply(_ act: RemoteAct) async -> Outcome {
+    /// Applies an act in one transaction, with its `SeenActivity`.
+    package func apply(_ act: VerifiedActivity) async -> Outcome {
         // An index that is being built may lack the post that is answered, edited or deleted.
         guard index.isCurrent else { return .later }
         if !act.deed.needsNoRoom, (try? await hasRoom()) != true { return .later }
@@ -59,7 +59,7 @@ extension FederationService {
     }
 
     /// The transaction that applies an act; nil if the act has no effect.
-    private func transaction(for act: RemoteAct) async throws -> Transaction? {
+    private func transaction(for act: VerifiedActivity) async throws -> Transaction? {
         let name = AccountName(act.person.name)
         var steps = NumberedSteps()
         switch act.deed {
@@ -90,7 +90,7 @@ extension FederationService {
         case .follow, .move, .delete, .report: break
         default: try await self.steps(toRemember: act.person, in: &steps, isLinked: isLinked(act.person.name))
         }
-        return ActivityMark.apply(steps.all, once: act.digest, id: act.id)
+        return SeenActivity.apply(steps.all, once: act.digest, id: act.id)
     }
 
     // MARK: - Follows
@@ -109,7 +109,7 @@ extension FederationService {
     /// Some servers send the very same activity when somebody follows again. They could not tell that this one was ignored, so they get a `Reject`, and
     /// the person can follow again a minute later.
     /// - Returns: nil for any other follow.
-    private func refusal(ofCopy act: RemoteAct, to followed: AccountName) async throws(Failure) -> Transaction? {
+    private func refusal(ofCopy act: VerifiedActivity, to followed: AccountName) async throws(Failure) -> Transaction? {
         let follower = AccountName(act.person.name)
         func isMarked(_ digest: [UInt8]) async throws(Failure) -> Bool {
             let mark = Template([.literal(.bytes(digest))])
@@ -123,12 +123,12 @@ extension FederationService {
         let fact = Fact.follow(by: follower, followed)
         let found = try await server.read(fact.template, from: fact.space, timeout: .none, consistency: .local)
         guard found.tuple == nil else { return nil }
-        var reject = OutgoingAct(.reject, by: followed.text, isByServer: true)
+        var reject = OutboxEntry(.reject, by: followed.text, isByServer: true)
         (reject.to, reject.uri) = ([follower.text], act.id)
         return Transaction([.init(.always, [.absent(space: fact.space, .init(fact.template)), reject.step()])])
     }
 
-    private func follow(_ followed: AccountName, _ act: RemoteAct, _ steps: inout NumberedSteps) async throws {
+    private func follow(_ followed: AccountName, _ act: VerifiedActivity, _ steps: inout NumberedSteps) async throws {
         let follower = AccountName(act.person.name)
         let fact = Fact.follow(by: follower, followed)
         let record = RemoteFollow(of: followed.text, by: follower.text, id: act.id)
@@ -155,7 +155,7 @@ extension FederationService {
         // Before anybody follows, the person must be there for good: otherwise, their inbox would be forgotten.
         if let person { _ = try await server.renew(person, in: FederationSpaces.people, lease: .forever) }
         guard !isWaiting else { return }
-        var accept = OutgoingAct(.accept, by: followed.text, isByServer: true)
+        var accept = OutboxEntry(.accept, by: followed.text, isByServer: true)
         (accept.to, accept.uri) = ([follower.text], act.id)
         steps.add(accept.step(object: .id(ofStep: follow)))
     }
@@ -185,7 +185,7 @@ extension FederationService {
     /// Somebody elsewhere accepts a follow by a person here.
     /// - Returns: false if there is no such follow, or it was accepted before.
     private func accept(
-        _ follower: AccountName, _ act: RemoteAct, _ steps: inout NumberedSteps
+        _ follower: AccountName, _ act: VerifiedActivity, _ steps: inout NumberedSteps
     ) async throws(Failure) -> Bool {
         let fact = Fact.follow(by: follower, AccountName(act.person.name))
         // The answer may be faster than this server, which learns of the follow from another one.
@@ -251,7 +251,7 @@ extension FederationService {
 
     // MARK: - Undoing
 
-    private func undo(_ deed: RemoteAct.Deed, id: String, _ act: RemoteAct) -> Transaction? {
+    private func undo(_ deed: VerifiedActivity.Deed, id: String, _ act: VerifiedActivity) -> Transaction? {
         let name = AccountName(act.person.name)
         var more: [Transaction.Step] = []
         let fact: Fact
@@ -270,7 +270,7 @@ extension FederationService {
             return nil
         }
         let taken = Transaction.Guard.take(space: fact.space, .init(fact.template))
-        return ActivityMark.undo(taken, more, once: act.digest, id: id)
+        return SeenActivity.undo(taken, more, once: act.digest, id: id)
     }
 }
 
@@ -293,7 +293,7 @@ extension FederationService: KnownState {
             guard let author = state.author(ofPost: id) else { return nil }
             let isForAll = state.federation.posts[id] == nil ? state.isPublic(id) : state.isForAll(id)
             var known = KnownPost(id: id, author: author.text, isForAll: isForAll)
-            known.isFetched = state.federation.posts[id] != nil && state.limited[id]?.isOld ?? false
+            known.isFetched = state.federation.posts[id] != nil && state.limited[id]?.isBackfilled ?? false
             return known
         }
     }

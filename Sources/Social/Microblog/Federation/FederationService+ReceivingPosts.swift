@@ -5,7 +5,7 @@ import TupleSpace
 extension FederationService {
     /// - Returns: false if there is nothing to store: nobody here may read the post, or it is known.
     func post(
-        _ note: Note, _ answered: KnownPost?, _ act: RemoteAct, _ steps: inout NumberedSteps
+        _ note: Note, _ answered: KnownPost?, _ act: VerifiedActivity, _ steps: inout NumberedSteps
     ) async throws -> Bool {
         switch try await presence(of: note.id) {
         case .here(let id):
@@ -22,13 +22,13 @@ extension FederationService {
     /// Makes news of a post that was fetched before its own server sent it.
     private func deliver(_ id: UInt64, by name: AccountName, _ steps: inout NumberedSteps) async throws -> Bool {
         let tuple = index.read { state -> UInt64? in
-            guard let post = state.limited[id], post.isOld, state.author(ofPost: id) == name else { return nil }
+            guard let post = state.limited[id], post.isBackfilled, state.author(ofPost: id) == name else { return nil }
             return post.tuple
         }
-        guard let tuple, let known = try await remotePost(in: tuple), known.post.isOld else { return false }
+        guard let tuple, let known = try await remotePost(in: tuple), known.post.isBackfilled else { return false }
         let read = steps.add(.read(space: BlogSpaces.limited, Self.exactly(known.fields)))
         var post = known.post
-        post.limited?.isOld = false
+        post.limited?.isBackfilled = false
         steps.add(.replace(step: read, .init(post.fields)))
         return true
     }
@@ -42,7 +42,7 @@ extension FederationService {
     }
 
     /// - Returns: false if the post is not known here, or has not changed.
-    func edit(_ note: Note, _ act: RemoteAct, _ steps: inout NumberedSteps) async throws -> Bool {
+    func edit(_ note: Note, _ act: VerifiedActivity, _ steps: inout NumberedSteps) async throws -> Bool {
         let name = AccountName(act.person.name)
         let known = index.read { state -> (id: UInt64, tuple: UInt64, parent: KnownPost?)? in
             guard let id = state.federation.post(uri: note.id), state.author(ofPost: id) == name,
@@ -64,7 +64,7 @@ extension FederationService {
         }
         (new.id, new.topic) = (old.id, old.topic)
         new.limited?.tuple = limited.tuple
-        new.limited?.isOld = limited.isOld
+        new.limited?.isBackfilled = limited.isBackfilled
         new.limited?.remote?.written = limited.remote?.written
         // An edit cannot show a private post to more people.
         if limited.visibility.isClosed, new.visibility != limited.visibility, new.visibility != .direct {

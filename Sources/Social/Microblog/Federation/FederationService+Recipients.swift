@@ -2,14 +2,14 @@ import Federation
 import TupleSpace
 
 extension FederationService: Recipients {
-    package func hosts(for act: OutgoingAct) -> Set<String> { index.read { $0.hosts(for: act) } }
+    package func hosts(for act: OutboxEntry) -> Set<String> { index.read { $0.hosts(for: act) } }
 
-    package func isRecipient(_ host: String, of act: OutgoingAct) -> Bool {
+    package func isRecipient(_ host: String, of act: OutboxEntry) -> Bool {
         index.read { !$0.recipients(of: act, at: host, limit: 1).isEmpty }
     }
 
     /// The people at one server to whose inboxes an act goes. If they share an inbox, this is only one of them.
-    package func addressees(of act: OutgoingAct, at host: String) -> [RemotePerson] {
+    package func addressees(of act: OutboxEntry, at host: String) -> [RemotePerson] {
         var inboxes: Set<String> = []
         return index.read { $0.recipients(of: act, at: host) }.filter {
             inboxes.insert($0.sharedInbox ?? $0.inbox).inserted
@@ -26,7 +26,7 @@ extension BlogIndex.State {
         var names: [AccountName] = []
     }
 
-    private func audience(of act: OutgoingAct) -> Audience {
+    private func audience(of act: OutboxEntry) -> Audience {
         switch act.action {
         case .post, .edit:
             let post = act.object
@@ -54,7 +54,7 @@ extension BlogIndex.State {
 
     /// The people to whom alone an act goes; nil if its audience decides. Users can write any names into their acts, so these count only where they
     /// must: for the person who is blocked.
-    private func named(by act: OutgoingAct) -> [AccountName]? {
+    private func named(by act: OutboxEntry) -> [AccountName]? {
         guard !act.to.isEmpty, !act.isForFollowers, act.isByServer || [.block, .undoBlock].contains(act.action) else {
             return nil
         }
@@ -102,11 +102,11 @@ extension BlogIndex.State {
     }
 
     /// The people elsewhere who followed the author of an act before it. Those who wait for an answer do not count.
-    private func isFollower(_ name: AccountName, before act: OutgoingAct) -> Bool {
+    private func isFollower(_ name: AccountName, before act: OutboxEntry) -> Bool {
         beginning(ofFollowOf: AccountName(act.person), by: name).map { $0 < act.id } ?? false
     }
 
-    func hosts(for act: OutgoingAct) -> Set<String> {
+    func hosts(for act: OutboxEntry) -> Set<String> {
         let isReached = isReached(by: act)
         func hosts(_ names: some Sequence<AccountName>) -> Set<String> {
             names.reduce(into: []) { hosts, name in
@@ -130,7 +130,7 @@ extension BlogIndex.State {
     }
 
     /// The people at one server who receive an act.
-    func recipients(of act: OutgoingAct, at host: String, limit: Int = .max) -> [RemotePerson] {
+    func recipients(of act: OutboxEntry, at host: String, limit: Int = .max) -> [RemotePerson] {
         guard let people = federation.hosts[host], !people.isEmpty else { return [] }
         let (named, audience, isReached) = (named(by: act), audience(of: act), isReached(by: act))
         let names = Set((named ?? audience.names).compactMap { federation.account(named: $0)?.name })
@@ -153,7 +153,7 @@ extension BlogIndex.State {
     }
 
     /// Returns a test whether anything may pass between the person who acts and somebody elsewhere.
-    private func isReached(by act: OutgoingAct) -> (RemotePerson) -> Bool {
+    private func isReached(by act: OutboxEntry) -> (RemotePerson) -> Bool {
         let person = AccountName(act.person)
         // The other server must learn of the block itself.
         let isDespiteBlock =

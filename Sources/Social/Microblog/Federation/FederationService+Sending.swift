@@ -1,9 +1,9 @@
 import Federation
 import TupleSpace
 
-/// News for a `Courier`.
+/// News for a `DeliveryScheduler`.
 package enum OutgoingNews: Sendable {
-    case written(OutgoingAct)
+    case written(OutboxEntry)
     /// The act's lease has ended, or its tuple was taken.
     case removed(UInt64)
     /// A silent server has sent something to one of our servers.
@@ -18,15 +18,15 @@ extension FederationService {
     /// The news that a courier may leave unread. A person who posts a lot writes some hundred acts an hour.
     private static let unreadNews = 10_000
 
-    /// Everything from which a `Courier` begins, and everything that happens after that. The news end if this server is too busy to read them. Then
+    /// Everything from which a `DeliveryScheduler` begins, and everything that happens after that. The news end if this server is too busy to read them. Then
     /// begin again with a new courier.
     package func outgoing() async throws -> (
-        acts: [OutgoingAct], hosts: [HostRecord], late: [LateRecord], news: AsyncStream<OutgoingNews>
+        acts: [OutboxEntry], hosts: [HostRecord], late: [LateRecord], news: AsyncStream<OutgoingNews>
     ) {
         // An index that is being built anew does not know the people whom new posts mention.
         guard index.isCurrent else { throw BlogError.reading }
         let start = try await index.position(of: server, .local)
-        let stored = try await database.readAll(OutgoingAct.template, from: FederationSpaces.out)
+        let stored = try await database.readAll(OutboxEntry.template, from: FederationSpaces.out)
         let hosts = try await hostRecords()
         let late = try await database.readAll(LateRecord.template, from: FederationSpaces.hosts).compactMap {
             LateRecord($0.tuple.fields)
@@ -45,7 +45,7 @@ extension FederationService {
             continuation.finish()
         }
         continuation.onTermination = { _ in listening.cancel() }
-        return (stored.compactMap { OutgoingAct($0) }, hosts, late, news)
+        return (stored.compactMap { OutboxEntry($0) }, hosts, late, news)
     }
 
     /// - newest: the last act that the courier knows already.
@@ -53,10 +53,10 @@ extension FederationService {
         ofActsAfter newest: TupleID, from start: Position, _ news: AsyncStream<OutgoingNews>.Continuation
     ) async throws {
         let events = try await server.events(
-            matching: OutgoingAct.template, in: FederationSpaces.out, after: start)
+            matching: OutboxEntry.template, in: FederationSpaces.out, after: start)
         for try await batch in events where !batch.events.isEmpty {
             // The courier asks at once who must receive the act.
-            await waitForIndex(of: batch.events.compactMap { OutgoingAct($0.tuple) })
+            await waitForIndex(of: batch.events.compactMap { OutboxEntry($0.tuple) })
             // The news end here, and the next courier begins with these acts.
             guard index.isCurrent else { return }
             for event in batch.events {
@@ -64,7 +64,7 @@ extension FederationService {
                     guard Self.isHeard(news.yield(.removed(event.tuple.id.rawValue))) else { return }
                     continue
                 }
-                guard event.tuple.id > newest, let act = OutgoingAct(event.tuple) else { continue }
+                guard event.tuple.id > newest, let act = OutboxEntry(event.tuple) else { continue }
                 guard Self.isHeard(news.yield(.written(act))) else { return }
             }
         }
@@ -109,7 +109,7 @@ extension FederationService {
     }
 
     /// The same for some acts only.
-    private func waitForIndex(of acts: [OutgoingAct]) async {
+    private func waitForIndex(of acts: [OutboxEntry]) async {
         for act in acts where [.post, .edit].contains(act.action) {
             let id = TupleID(act.object)
             // Users can write any number of acts about posts that do not exist.
@@ -176,8 +176,8 @@ extension FederationService {
         var page = Page(limit: 100, after: settled.map { TupleID($0.act) })
         while true {
             let (tuples, next, _) = try await server.readAll(
-                OutgoingAct.template, from: FederationSpaces.out, page: page, consistency: .local)
-            if tuples.contains(where: { OutgoingAct($0) != nil }) { return true }
+                OutboxEntry.template, from: FederationSpaces.out, page: page, consistency: .local)
+            if tuples.contains(where: { OutboxEntry($0) != nil }) { return true }
             guard let next else { return false }
             page = page.behind(next)
         }
@@ -201,7 +201,7 @@ extension FederationService {
                 let wait = next > now ? min(next - now, Self.longestWait) : Self.longestWait
                 try await withThrowingTaskGroup(of: Void.self) { group in
                     let signs = [
-                        (FederationSpaces.out, OutgoingAct.template), (FederationSpaces.hosts, HeardRecord.template),
+                        (FederationSpaces.out, OutboxEntry.template), (FederationSpaces.hosts, HeardRecord.template),
                     ]
                     for (space, template) in signs {
                         group.addTask {

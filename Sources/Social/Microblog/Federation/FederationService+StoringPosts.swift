@@ -139,7 +139,7 @@ extension FederationService {
         if distance > Self.noticedMilliseconds, let written = note.published, written <= now {
             post.limited?.remote?.written = written
         }
-        post.limited?.isOld = isFetched
+        post.limited?.isBackfilled = isFetched
         if let id {
             post.id = TupleID(id)
             steps.add(.absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: post.id))))
@@ -157,7 +157,7 @@ extension FederationService {
             let (other, lease) = (Transaction.Field.value(.id(answer.id)), lease(ofFactsAbout: answer.id))
             steps.add(Self.link(other, by: answer.author, to: place, of: post.user, lease: lease))
         }
-        for step in ActivityMark.steps(for: Self.mark(of: note.id)) { steps.add(step) }
+        for step in SeenActivity.steps(for: Self.mark(of: note.id)) { steps.add(step) }
         return true
     }
 

@@ -11,7 +11,7 @@ extension FederationService {
     package func answers(to post: TupleID, upTo limit: Int, at site: SiteAddress) async throws -> [String]? {
         let answers = index.read { state -> [TupleID]? in
             guard state.isPublic(post.rawValue) else { return nil }
-            let isForAll = state.mayKnow(nil)
+            let isForAll = state.canRead(nil)
             var (answers, rest) = ([TupleID](), Self.examinedAnswers)
             state.marks.forEachAnswer(to: post.rawValue, newestFirst: false) { answer in
                 if isForAll(answer) { answers.append(TupleID(answer)) }

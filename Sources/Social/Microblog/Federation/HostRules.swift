@@ -64,15 +64,15 @@ struct HostRules: Sendable {
 
     // MARK: - Changing
 
-    mutating func change(_ rule: HostRule, _ id: UInt64, isThere: Bool, upTo limit: Int) {
+    mutating func change(_ rule: HostRule, _ id: UInt64, isPresent: Bool, upTo limit: Int) {
         let host = rule.host.lowercased()
         version.changes += 1
         // The former tuple may go after the new one has come.
-        if let former = all[host], isThere || former.id.rawValue == id {
+        if let former = all[host], isPresent || former.id.rawValue == id {
             count(former.rule, -1)
             all[host] = nil
         }
-        guard isThere, all.count < limit else { return }
+        guard isPresent, all.count < limit else { return }
         all[host] = StoredRule(id: TupleID(id), rule: rule)
         count(rule, 1)
     }
@@ -82,8 +82,8 @@ struct HostRules: Sendable {
         if rule.refusesPictures { closedPictures += step }
     }
 
-    mutating func change(import id: String, isThere: Bool) {
-        if isThere { imports.insert(id) } else { imports.remove(id) }
+    mutating func change(import id: String, isPresent: Bool) {
+        if isPresent { imports.insert(id) } else { imports.remove(id) }
     }
 }
 

@@ -138,9 +138,9 @@ extension FederationService {
         endedBy new: [HostRule], _ known: [String: HostRule]
     ) async throws -> [(name: AccountName, follows: Int)] {
         var (before, after) = (HostRules(), HostRules())
-        for rule in known.values { before.change(rule, 0, isThere: true, upTo: .max) }
+        for rule in known.values { before.change(rule, 0, isPresent: true, upTo: .max) }
         after = before
-        for rule in new { after.change(rule, 0, isThere: true, upTo: .max) }
+        for rule in new { after.change(rule, 0, isPresent: true, upTo: .max) }
         let follows = Template([.any, .any, .any, .literal(.string("follow"))])
         var counts: [AccountName: Int] = [:]
         for stored in try await database.readAll(follows, from: FederationSpaces.people) {
@@ -165,7 +165,7 @@ extension FederationService {
         for part in parts {
             // The list must be complete until it is in force.
             let lease = Timeout.milliseconds(FederationLimits.personMilliseconds)
-            guard try await server.renew(part.id, in: FederationSpaces.rules, lease: lease).isThere else {
+            guard try await server.renew(part.id, in: FederationSpaces.rules, lease: lease).isPresent else {
                 throw Self.isTooLate
             }
         }

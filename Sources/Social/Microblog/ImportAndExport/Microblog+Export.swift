@@ -17,11 +17,11 @@ extension Microblog {
         export.personal = personalExport(of: user.name)
         index.read { state in
             guard let person = state.person(user.name) else { return }
-            let mayKnow = state.mayKnow(user.name)
+            let canRead = state.canRead(user.name)
             func posts(_ marks: IDList) -> [AccountExport.Reference] {
                 var posts: [AccountExport.Reference] = []
                 marks.forEach(newestFirst: false) { mark in
-                    guard let post = state.facts[mark]?.markedPost, mayKnow(post),
+                    guard let post = state.facts[mark]?.markedPost, canRead(post),
                         let author = state.author(ofPost: post)
                     else {
                         return true
@@ -51,7 +51,7 @@ extension Microblog {
                 if let answered = later.draft.answers?.rawValue {
                     // Apps may answer a boost by the boost's own id.
                     let id = state.boosts[answered]?.post ?? answered
-                    if mayKnow(id) { post.answers = state.author(ofPost: id).map { .init(id: String(id), user: $0) } }
+                    if canRead(id) { post.answers = state.author(ofPost: id).map { .init(id: String(id), user: $0) } }
                 }
                 return post
             }
@@ -111,7 +111,7 @@ extension BlogIndex.State {
     fileprivate func votes(by name: AccountName) -> [AccountExport.Vote] {
         let records = (person(name)?.records[.vote] ?? [:]).sorted { $0.key < $1.key }
         return records.compactMap { id, record in
-            guard let vote = Vote(record, id: id), let author = author(ofPost: vote.post), mayKnow(name)(vote.post),
+            guard let vote = Vote(record, id: id), let author = author(ofPost: vote.post), canRead(name)(vote.post),
                 let poll = details(of: vote.post)?.poll
             else { return nil }
             let own = results(of: poll, in: vote.post, for: name).ownChoices.map { poll.options[$0] }

@@ -161,12 +161,12 @@ extension Microblog {
         from archive: (any ImportedPictures)?,
         as user: SignedInUser
     ) async throws -> SkippedItems? {
-        func isThere(_ message: String) -> Bool {
+        func isPresent(_ message: String) -> Bool {
             known.scheduled.contains { $0.time == post.time && $0.message == message }
         }
         // After the import of a single file, the post has descriptions instead of its pictures.
         let described = ImportPlan.message(post.message, describing: post.pictures)
-        guard !isThere(post.message), !isThere(described) else { return nil }
+        guard !isPresent(post.message), !isPresent(described) else { return nil }
         guard let time = post.time, time > clock.now else {
             throw BlogError(.invalid, "Their time has passed.")
         }
@@ -175,7 +175,7 @@ extension Microblog {
         for picture in post.pictures where !pictures.contains(picture) {
             leftOut.add("Pictures of scheduled posts", draft.describe(picture) ? nil : picture.description)
         }
-        guard !isThere(draft.message) else { return nil }
+        guard !isPresent(draft.message) else { return nil }
         draft.written = nil
         _ = try await answering(draft) { try await posts.schedule($0, at: time, as: user) }
         return leftOut
@@ -237,7 +237,7 @@ extension Microblog {
         for post in export.bookmarks where !bookmarks.contains(post.id) {
             let id = UInt64(post.id)
             // A post that is hidden from the user counts as missing, so that the result does not reveal it.
-            let author = id.flatMap { id in index.read { $0.mayKnow(name)(id) ? $0.author(ofPost: id) : nil } }
+            let author = id.flatMap { id in index.read { $0.canRead(name)(id) ? $0.author(ofPost: id) : nil } }
             guard let id, let author, ["", author].contains(post.user) else {
                 leftOut.add("Bookmarks of posts that are not here")
                 continue

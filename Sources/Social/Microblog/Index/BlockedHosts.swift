@@ -17,11 +17,11 @@ struct BlockedHosts: Sendable {
         return records[host.lowercased()] != nil
     }
 
-    mutating func change(_ host: String, _ id: UInt64, isThere: Bool) {
+    mutating func change(_ host: String, _ id: UInt64, isPresent: Bool) {
         let host = host.lowercased()
-        guard !isThere || records.count < BlogLimits.blockedHosts || records[host] != nil else { return }
+        guard !isPresent || records.count < BlogLimits.blockedHosts || records[host] != nil else { return }
         var ids = records.removeValue(forKey: host) ?? IDList()
-        if isThere { ids.insert(id) } else { ids.remove(id) }
+        if isPresent { ids.insert(id) } else { ids.remove(id) }
         if !ids.isEmpty { records[host] = ids }
     }
 }

@@ -18,26 +18,26 @@ extension BlogIndex {
 
 extension BlogIndex.State {
     /// Applies a record that was written or removed. Any program may write several of a kind: the latest one counts, and none after a removal.
-    mutating func attend(_ record: PersonalRecord, _ id: UInt64, isThere: Bool) {
+    mutating func attend(_ record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
         let person = number(of: record.by)
         let other = record.values[0].name
         switch record.kind {
         case .marker:
             guard let marker = Marker(record, id) else { return }
-            people[person].attention.markers[marker.timeline] = isThere ? marker : nil
+            people[person].attention.markers[marker.timeline] = isPresent ? marker : nil
         case .notificationPolicy:
-            people[person].attention.policy = isThere ? NotificationPolicy(record) : NotificationPolicy()
+            people[person].attention.policy = isPresent ? NotificationPolicy(record) : NotificationPolicy()
         case .acceptedNotifications:
             guard let other else { return }
-            people[person].attention.accepted[other] = isThere ? id : nil
+            people[person].attention.accepted[other] = isPresent ? id : nil
         case .refusedNotifications:
             guard let other, record.values.count == 2, let last = record.values[1].id else { return }
-            people[person].attention.refused[other] = isThere ? last : nil
+            people[person].attention.refused[other] = isPresent ? last : nil
         case .conversation: knownConversations.forget([record.by])
-        case .notificationNumbers: people[person].attention.number(record, isThere: isThere)
+        case .notificationNumbers: people[person].attention.number(record, isPresent: isPresent)
         case .followOptions:
             guard let other else { return }
-            let since = isThere ? FollowOptions.newsSince(record, id) : nil
+            let since = isPresent ? FollowOptions.newsSince(record, id) : nil
             watchers[other, default: [:]][record.by] = since
             if watchers[other]?.isEmpty ?? false { watchers[other] = nil }
             guard let since, let posts = self.person(other)?.posts else { return }
@@ -47,7 +47,9 @@ extension BlogIndex.State {
                 news.append(post)
                 return news.count < BlogLimits.notifications
             }
-            for post in news where !(limited[post]?.isOld ?? false) { tell(record.by, that: other, posted: post) }
+            for post in news where !(limited[post]?.isBackfilled ?? false) {
+                tell(record.by, that: other, posted: post)
+            }
             told?.removeAll { $0.notification.id < id }
         default: return
         }
@@ -58,8 +60,8 @@ extension BlogIndex.State {
         for (name, since) in watchers[author] ?? [:] where since < post { tell(name, that: author, posted: post) }
     }
 
-    mutating func untellWatchers(of author: AccountName, posted post: UInt64) {
-        for name in (watchers[author] ?? [:]).keys { untell(name, post, only: .status) }
+    mutating func retractFromWatchers(of author: AccountName, posted post: UInt64) {
+        for name in (watchers[author] ?? [:]).keys { retract(name, post, only: .status) }
     }
 
     private mutating func tell(_ name: AccountName, that author: AccountName, posted post: UInt64) {

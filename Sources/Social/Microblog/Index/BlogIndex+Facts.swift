@@ -4,45 +4,45 @@ import TupleSpace
 /// posts confirm them. Posts and facts come by separate streams, so either may arrive first.
 extension BlogIndex.State {
     /// Applies a fact that was written or removed.
-    mutating func change(_ fact: Fact, _ id: UInt64, isThere: Bool) {
+    mutating func change(_ fact: Fact, _ id: UInt64, isPresent: Bool) {
         let person = number(of: fact.by)
-        if isThere { keep(fact, id, by: Int32(person)) }
+        if isPresent { keep(fact, id, by: Int32(person)) }
         switch fact {
         case .boost(let name, let post, let author):
-            if isThere { people[person].boosts.insert(id) } else { people[person].boosts.remove(id) }
-            mark(post, .boost, id, by: name, of: author, isThere: isThere)
+            if isPresent { people[person].boosts.insert(id) } else { people[person].boosts.remove(id) }
+            mark(post, .boost, id, by: name, of: author, isPresent: isPresent)
         case .favourite(let name, let post, let author):
-            if isThere { people[person].favourites.insert(id) } else { people[person].favourites.remove(id) }
-            mark(post, .favourite, id, by: name, of: author, isThere: isThere)
-        case .follow(let name, let other): follow(other, id, by: name, isThere: isThere)
+            if isPresent { people[person].favourites.insert(id) } else { people[person].favourites.remove(id) }
+            mark(post, .favourite, id, by: name, of: author, isPresent: isPresent)
+        case .follow(let name, let other): follow(other, id, by: name, isPresent: isPresent)
         case .reply(let name, let post, _, _):
             if let limited = limited[post], limited.visibility == .direct {
                 knownConversations.forget(limited.audience.union([name]))
             }
-            let change = marks.set(.parent, id, by: Int32(person), on: post, isThere: isThere)
+            let change = marks.set(.parent, id, by: Int32(person), on: post, isPresent: isPresent)
             guard change.former != change.now, self.author(ofPost: post) == name else { break }
             if let parent = change.former.flatMap(facts.parent) { disconnect(answer: post, from: parent) }
             if let parent = change.now.flatMap(facts.parent) { connect(answer: post, by: name, to: parent) }
         case .details(let name, let post, _):
-            let change = marks.set(.details, id, by: Int32(person), on: post, isThere: isThere)
+            let change = marks.set(.details, id, by: Int32(person), on: post, isPresent: isPresent)
             guard change.former != change.now else { break }
-            if let old = change.former.flatMap(facts.details) { show(old, in: post, by: name, isThere: false) }
-            if let new = change.now.flatMap(facts.details) { show(new, in: post, by: name, isThere: true) }
+            if let old = change.former.flatMap(facts.details) { show(old, in: post, by: name, isPresent: false) }
+            if let new = change.now.flatMap(facts.details) { show(new, in: post, by: name, isPresent: true) }
         case .edit(let name, let post, _, _):
-            marks.set(.edit, id, by: Int32(person), on: post, isThere: isThere)
-            change(edit: id, of: post, by: name, isThere: isThere)
+            marks.set(.edit, id, by: Int32(person), on: post, isPresent: isPresent)
+            change(edit: id, of: post, by: name, isPresent: isPresent)
         case .quote(let name, let post, _):
-            let change = marks.set(.quoted, id, by: Int32(person), on: post, isThere: isThere)
+            let change = marks.set(.quoted, id, by: Int32(person), on: post, isPresent: isPresent)
             guard change.former != change.now, self.author(ofPost: post) == name else { break }
             if let quoted = change.former.flatMap(facts.quoted) { disconnect(quote: post, from: quoted) }
             if let quoted = change.now.flatMap(facts.quoted) { connect(quote: post, by: name, to: quoted) }
         case .quotePolicy(_, let post, _):
-            marks.set(.quotePolicy, id, by: Int32(person), on: post, isThere: isThere)
+            marks.set(.quotePolicy, id, by: Int32(person), on: post, isPresent: isPresent)
         case .withdrawnQuote(_, let post, _):
-            marks.set(.withdrawal, id, by: Int32(person), on: post, isThere: isThere)
-        default: changeOwn(fact, id, isThere: isThere)
+            marks.set(.withdrawal, id, by: Int32(person), on: post, isPresent: isPresent)
+        default: changeOwn(fact, id, isPresent: isPresent)
         }
-        if !isThere { facts.remove(fact, id) }
+        if !isPresent { facts.remove(fact, id) }
     }
 
     private mutating func keep(_ fact: Fact, _ id: UInt64, by person: Int32) {
@@ -53,49 +53,49 @@ extension BlogIndex.State {
     /// - author: the post's author as the tuple claims.
     private mutating func mark(
         _ post: UInt64, _ kind: MarkTable.Kind, _ id: UInt64, by name: AccountName, of author: AccountName,
-        isThere: Bool
+        isPresent: Bool
     ) {
-        marks.set(kind, id, by: Int32(number(of: name)), on: post, isThere: isThere)
+        marks.set(kind, id, by: Int32(number(of: name)), on: post, isPresent: isPresent)
         let known = self.author(ofPost: post)
-        if !isThere {
-            untell(known ?? author, id)
+        if !isPresent {
+            retract(known ?? author, id)
         } else if let known {
             tell(known, .init(id: id, kind: kind == .boost ? .boost : .favourite, from: name, post: post))
         }
     }
 
     /// Notes the poll and the images that a user claims for a post, or no longer does.
-    private mutating func show(_ details: PostDetails, in post: UInt64, by name: AccountName, isThere: Bool) {
+    private mutating func show(_ details: PostDetails, in post: UInt64, by name: AccountName, isPresent: Bool) {
         // The post may still have this poll: in another tuple with details, or in its own tuple if it got a warning.
-        if isThere || self.details(of: post)?.poll?.end != details.poll?.end {
-            schedule(endOf: details.poll, in: post, isThere: isThere)
+        if isPresent || self.details(of: post)?.poll?.end != details.poll?.end {
+            schedule(endOf: details.poll, in: post, isPresent: isPresent)
         }
         for image in details.images {
             // The tuple of a limited post states which images it shows now.
-            if let now = limited[post], isThere || now.details.images.contains(where: { $0.id == image.id }) {
+            if let now = limited[post], isPresent || now.details.images.contains(where: { $0.id == image.id }) {
                 continue
             }
-            picture(image.id.rawValue, in: post, by: name, isThere: isThere)
+            picture(image.id.rawValue, in: post, by: name, isPresent: isPresent)
         }
     }
 
-    private mutating func change(edit id: UInt64, of post: UInt64, by name: AccountName, isThere: Bool) {
+    private mutating func change(edit id: UInt64, of post: UInt64, by name: AccountName, isPresent: Bool) {
         guard author(ofPost: post) == name else { return }
-        if isThere {
+        if isPresent {
             tellBoosters(of: post, by: name, edit: id)
             tellQuoters(of: post, by: name, edit: id)
             tellNamed(byEditsOf: post, by: name)
         } else {
-            for other in mentions(of: post) + boosters(of: post).map(\.name) { untell(other, id) }
-            untellQuoters(of: post, edit: id)
+            for other in mentions(of: post) + boosters(of: post).map(\.name) { retract(other, id) }
+            retractFromQuoters(of: post, edit: id)
         }
     }
 
-    private mutating func changeOwn(_ fact: Fact, _ id: UInt64, isThere: Bool) {
+    private mutating func changeOwn(_ fact: Fact, _ id: UInt64, isPresent: Bool) {
         switch fact {
         case .bookmark(let name, let post):
             let person = number(of: name)
-            if isThere {
+            if isPresent {
                 people[person].bookmarks.insert(id)
                 people[person].bookmarked.insert(post)
             } else {
@@ -105,36 +105,36 @@ extension BlogIndex.State {
         case .mute(let name, let other):
             let person = number(of: name)
             people[person].muted[other] = repeated.change(
-                .init(.mute, by: name, other.text), id, isThere: isThere, former: people[person].muted[other])
+                .init(.mute, by: name, other.text), id, isPresent: isPresent, former: people[person].muted[other])
             knownConversations.forget([name])
         case .block(let name, let other):
             let person = number(of: name)
             people[person].blocked[other] = repeated.change(
-                .init(.block, by: name, other.text), id, isThere: isThere, former: people[person].blocked[other])
+                .init(.block, by: name, other.text), id, isPresent: isPresent, former: people[person].blocked[other])
             knownConversations.forget([name, other])
         case .followedTopic(let name, let topic):
             let person = number(of: name)
             let (key, former) = (TopicTable.key(topic), people[person].topics[TopicTable.key(topic)])
-            guard !isThere || people[person].topics.count < BlogLimits.followedTopics || former != nil else { return }
+            guard !isPresent || people[person].topics.count < BlogLimits.followedTopics || former != nil else { return }
             people[person].topics[key] = repeated.change(
-                .init(.topic, by: name, key), id, isThere: isThere, former: former)
+                .init(.topic, by: name, key), id, isPresent: isPresent, former: former)
         case .cleared(let name, let upTo):
             let person = number(of: name)
-            if isThere { people[person].clearedUpTo = upTo }
+            if isPresent { people[person].clearedUpTo = upTo }
         case .dismissed(let name, let notification):
             let person = number(of: name)
-            if isThere {
+            if isPresent {
                 people[person].dismissed.insert(notification)
             } else {
                 people[person].dismissed.remove(notification)
             }
         case .record(let record):
-            people[number(of: record.by)].records[record.kind, default: [:]][id] = isThere ? record : nil
-            attend(record, id, isThere: isThere)
-            if let vote = Vote(record, id: id) { change(vote, isThere: isThere) }
-            if let later = ScheduledPost(record, id: TupleID(id)) { schedule(later, isThere: isThere) }
-            arrange(record, id, isThere: isThere)
-            decide(by: record, id, isThere: isThere)
+            people[number(of: record.by)].records[record.kind, default: [:]][id] = isPresent ? record : nil
+            attend(record, id, isPresent: isPresent)
+            if let vote = Vote(record, id: id) { change(vote, isPresent: isPresent) }
+            if let later = ScheduledPost(record, id: TupleID(id)) { schedule(later, isPresent: isPresent) }
+            arrange(record, id, isPresent: isPresent)
+            decide(by: record, id, isPresent: isPresent)
         default: return
         }
     }
@@ -175,23 +175,23 @@ extension BlogIndex.State {
     private mutating func connect(
         answer post: UInt64, by name: AccountName, to parent: (post: UInt64, author: AccountName)
     ) {
-        marks.set(answer: post, to: parent.post, isThere: true)
+        marks.set(answer: post, to: parent.post, isPresent: true)
         allAnswers.insert(post)
-        if limited[post]?.isOld ?? false { return }
+        if limited[post]?.isBackfilled ?? false { return }
         // The parent's author is notified even if the parent is deleted by now.
         tell(author(ofPost: parent.post) ?? parent.author, .init(id: post, kind: .mention, from: name, post: post))
     }
 
     private mutating func disconnect(answer post: UInt64, from parent: (post: UInt64, author: AccountName)) {
-        marks.set(answer: post, to: parent.post, isThere: false)
+        marks.set(answer: post, to: parent.post, isPresent: false)
         allAnswers.remove(post)
-        untell(author(ofPost: parent.post) ?? parent.author, post, only: .mention)
+        retract(author(ofPost: parent.post) ?? parent.author, post, only: .mention)
     }
 }
 
 extension Dictionary where Value == UInt64 {
     /// Keeps the entry if a later tuple states the same.
-    mutating func set(_ key: Key, _ id: UInt64, isThere: Bool) {
-        if isThere { self[key] = id } else if self[key] == id { self[key] = nil }
+    mutating func set(_ key: Key, _ id: UInt64, isPresent: Bool) {
+        if isPresent { self[key] = id } else if self[key] == id { self[key] = nil }
     }
 }

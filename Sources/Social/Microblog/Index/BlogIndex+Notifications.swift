@@ -38,7 +38,7 @@ extension BlogIndex.State {
     }
 
     /// - kind: removes only the notification of this kind that comes from the tuple; nil: all.
-    mutating func untell(_ name: AccountName, _ id: UInt64, only kind: BlogIndex.Notification.Kind? = nil) {
+    mutating func retract(_ name: AccountName, _ id: UInt64, only kind: BlogIndex.Notification.Kind? = nil) {
         guard let person = numbers[name].map(Int.init) else { return }
         var place = people[person].notifications.place(of: id)
         while place < people[person].notifications.count, people[person].notifications[place].id == id {
@@ -100,8 +100,8 @@ extension BlogIndex.State {
     }
 
     /// Removes the mention of a user whom the post no longer names, or after the post is deleted.
-    mutating func untell(_ name: AccountName, mentionIn post: UInt64, by author: AccountName) {
-        untell(name, post, only: .mention)
+    mutating func retract(_ name: AccountName, mentionIn post: UInt64, by author: AccountName) {
+        retract(name, post, only: .mention)
         guard let author = numbers[author], let person = numbers[name].map(Int.init) else { return }
         var isEdited = false
         marks.forEachClaim(by: author, on: post) { claim, _ in isEdited = isEdited || claim == .edit }
@@ -114,8 +114,8 @@ extension BlogIndex.State {
         }
     }
 
-    mutating func untellModerators(ofReport id: UInt64) {
-        for account in accounts.values where account.isModerating { untell(account.name, id, only: .report) }
+    mutating func retractFromModerators(ofReport id: UInt64) {
+        for account in accounts.values where account.isModerating { retract(account.name, id, only: .report) }
     }
 
     /// Notifies a new moderator of the open reports. These are not reported as news.
@@ -152,7 +152,7 @@ extension BlogIndex.State {
         to person: BlogIndex.Person, _ selection: BlogIndex.NotificationSelection
     ) -> (BlogIndex.Notification) -> Bool {
         let isSeen = isSeen(by: person.name)
-        let (mayKnow, isSilenced) = (mayKnow(person.name), isSilenced(for: person))
+        let (canRead, isSilenced) = (canRead(person.name), isSilenced(for: person))
         let reader = author(person.name)
         return { notification in
             guard selection.kinds.contains(notification.kind), selection.from.map({ $0 == notification.from }) ?? true,
@@ -166,7 +166,7 @@ extension BlogIndex.State {
                 else { return false }
             }
             if let post = notification.post {
-                guard posts[post] != nil, mayKnow(post), isSo(notification, of: post, to: person) else { return false }
+                guard posts[post] != nil, canRead(post), isSo(notification, of: post, to: person) else { return false }
             }
             switch action(on: notification, for: person) {
             case .accept: return true

@@ -33,10 +33,10 @@ extension BlogIndex {
 }
 
 extension BlogIndex.State {
-    mutating func arrange(_ record: PersonalRecord, _ id: UInt64, isThere: Bool) {
+    mutating func arrange(_ record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
         // The value is removed from the dictionary first, so that it is changed in place and not copied.
         var personal = personal.removeValue(forKey: record.by) ?? .init()
-        personal.change(record, id, isThere: isThere)
+        personal.change(record, id, isPresent: isPresent)
         if !personal.isBlank { self.personal[record.by] = personal }
     }
 
@@ -51,61 +51,61 @@ extension BlogIndex.State {
 }
 
 extension BlogIndex.Personal {
-    fileprivate mutating func change(_ record: PersonalRecord, _ id: UInt64, isThere: Bool) {
+    fileprivate mutating func change(_ record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
         let (first, count) = (record.values[0], record.values.count)
         switch (record.kind, count, first.id, first.text) {
-        case (.pin, 1, let post?, _): pins.set(post, id, isThere, upTo: BlogLimits.pins)
-        case (.mutedThread, 1, let post?, _): mutedThreads.set(post, id, isThere, upTo: BlogLimits.mutedThreads)
+        case (.pin, 1, let post?, _): pins.set(post, id, isPresent, upTo: BlogLimits.pins)
+        case (.mutedThread, 1, let post?, _): mutedThreads.set(post, id, isPresent, upTo: BlogLimits.mutedThreads)
         case (.featuredTopic, 1, _, let topic?):
-            featuredTopics.set(TopicTable.key(topic), id, isThere, upTo: BlogLimits.featuredTopics)
+            featuredTopics.set(TopicTable.key(topic), id, isPresent, upTo: BlogLimits.featuredTopics)
         case (.endorsement, 1, _, let name?):
-            endorsed.set(AccountName(name), id, isThere, upTo: BlogLimits.endorsements)
-        case (.note, 2, _, let name?): notes.set(AccountName(name), id, isThere, upTo: BlogLimits.notes)
+            endorsed.set(AccountName(name), id, isPresent, upTo: BlogLimits.endorsements)
+        case (.note, 2, _, let name?): notes.set(AccountName(name), id, isPresent, upTo: BlogLimits.notes)
         case (.listMember, 2, let list?, _):
             guard let name = record.values[1].name,
-                !isThere || members.count < BlogLimits.lists || members[list] != nil
+                !isPresent || members.count < BlogLimits.lists || members[list] != nil
             else { return }
-            members[list, default: [:]].set(name, id, isThere, upTo: BlogLimits.listMembers)
+            members[list, default: [:]].set(name, id, isPresent, upTo: BlogLimits.listMembers)
             if members[list]?.isEmpty ?? false { members[list] = nil }
         case (.collected, 2, let collection?, _):
             guard let name = record.values[1].name,
-                !isThere || collected.count < BlogLimits.collections || collected[collection] != nil
+                !isPresent || collected.count < BlogLimits.collections || collected[collection] != nil
             else { return }
-            collected[collection, default: [:]].set(name, id, isThere, upTo: BlogLimits.collectedPeople)
+            collected[collection, default: [:]].set(name, id, isPresent, upTo: BlogLimits.collectedPeople)
             if collected[collection]?.isEmpty ?? false { collected[collection] = nil }
         case (.followOptions, 2, _, let name?):
             let name = AccountName(name)
-            if isThere, let new = FollowOptions(record),
+            if isPresent, let new = FollowOptions(record),
                 followOptions.count < BlogLimits.followOptions || followOptions[name] != nil
             {
                 followOptions[name] = (id, new)
-            } else if !isThere, followOptions[name]?.id == id {
+            } else if !isPresent, followOptions[name]?.id == id {
                 followOptions[name] = nil
             }
-        default: changeWhole(record, id, isThere: isThere)
+        default: changeWhole(record, id, isPresent: isPresent)
         }
     }
 
-    private mutating func changeWhole(_ record: PersonalRecord, _ id: UInt64, isThere: Bool) {
+    private mutating func changeWhole(_ record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
         switch record.kind {
         case .list:
-            guard isThere else { return lists[id] = nil }
+            guard isPresent else { return lists[id] = nil }
             if lists.count < BlogLimits.lists { lists[id] = UserList(record, id: TupleID(id)) }
         case .collection:
-            guard isThere else { return collections[id] = nil }
+            guard isPresent else { return collections[id] = nil }
             if collections.count < BlogLimits.collections || collections[id] != nil {
                 collections[id] = PeopleCollection(record, id: TupleID(id))
             }
         case .filter:
-            guard isThere else { return filters[id] = nil }
+            guard isPresent else { return filters[id] = nil }
             if filters.count < BlogLimits.filters { filters[id] = PostFilter(record, id: TupleID(id)) }
         case .preferences, .furtherPreferences:
             guard record.values.count == 1, let entries = record.values[0].entries else { return }
             var known = preferences ?? (0, 0, Preferences())
             let isFurther = record.kind == .furtherPreferences
-            guard isThere || (isFurther ? known.furtherID : known.id) == id else { return }
-            known.preferences.read(isThere ? entries : [], of: record.kind)
-            if isFurther { known.furtherID = isThere ? id : 0 } else { known.id = isThere ? id : 0 }
+            guard isPresent || (isFurther ? known.furtherID : known.id) == id else { return }
+            known.preferences.read(isPresent ? entries : [], of: record.kind)
+            if isFurther { known.furtherID = isPresent ? id : 0 } else { known.id = isPresent ? id : 0 }
             preferences = known.id == 0 && known.furtherID == 0 ? nil : known
         default: return
         }
@@ -120,9 +120,9 @@ extension BlogIndex.Personal {
 }
 
 extension Dictionary where Value == UInt64 {
-    fileprivate mutating func set(_ key: Key, _ id: UInt64, _ isThere: Bool, upTo limit: Int) {
-        guard !isThere || count < limit || self[key] != nil else { return }
-        set(key, id, isThere: isThere)
+    fileprivate mutating func set(_ key: Key, _ id: UInt64, _ isPresent: Bool, upTo limit: Int) {
+        guard !isPresent || count < limit || self[key] != nil else { return }
+        set(key, id, isPresent: isPresent)
     }
 }
 
@@ -171,10 +171,10 @@ extension BlogIndex.State {
         guard let personal = personal[name], let list = personal.lists[list], let person = person(name) else {
             return nil
         }
-        let (mayKnow, passesFollowOptions) = (mayKnow(name), passesFollowOptions(of: name, atHome: false))
+        let (canRead, passesFollowOptions) = (canRead(name), passesFollowOptions(of: name, atHome: false))
         let members = personal.members[list.id.rawValue] ?? [:]
         return { id in
-            guard mayKnow(id), isWanted(id, atHomeOf: person), passesFollowOptions?(id) ?? true else { return false }
+            guard canRead(id), isWanted(id, atHomeOf: person), passesFollowOptions?(id) ?? true else { return false }
             guard let parent = parent(of: id), ![name, author(ofPost: id)].contains(parent.author) else {
                 return true
             }

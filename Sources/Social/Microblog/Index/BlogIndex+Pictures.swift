@@ -5,8 +5,8 @@ import TupleSpace
 /// gives only to readers of a post that shows the image. The image's id alone is no secret: it contains the time of the upload, and is easy to guess.
 extension BlogIndex.State {
     /// Notes that a user claims to show an image in a post, or no longer does.
-    mutating func picture(_ image: UInt64, in post: UInt64, by name: AccountName, isThere: Bool) {
-        if isThere {
+    mutating func picture(_ image: UInt64, in post: UInt64, by name: AccountName, isPresent: Bool) {
+        if isPresent {
             picturedPosts[name, default: [:]][image, default: []].insert(post)
         } else {
             picturedPosts[name]?[image]?.remove(post)
@@ -20,8 +20,8 @@ extension BlogIndex.State {
     func isShown(picture image: UInt64, of owner: AccountName, to reader: AccountName?) -> Bool {
         if isOnProfile(picture: image, of: owner) { return true }
         guard let posts = picturedPosts[owner]?[image] else { return false }
-        let mayKnow = mayKnow(reader)
-        return posts.contains { author(ofPost: $0) == owner && mayKnow($0) }
+        let canRead = canRead(reader)
+        return posts.contains { author(ofPost: $0) == owner && canRead($0) }
     }
 
     func isOnProfile(picture image: UInt64, of owner: AccountName) -> Bool {

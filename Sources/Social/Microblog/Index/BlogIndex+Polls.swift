@@ -23,10 +23,10 @@ package struct PollResults: Equatable, Sendable {
 
 extension BlogIndex.State {
     /// Each user's first vote counts, until the question changes.
-    mutating func change(_ vote: Vote, isThere: Bool) {
+    mutating func change(_ vote: Vote, isPresent: Bool) {
         knownVotes.forget(vote.post)
         let known = votes[vote.post]?[vote.by]
-        if isThere {
+        if isPresent {
             if let known, known.question == vote.question, known.id < vote.id { return }
             votes[vote.post, default: [:]][vote.by] = vote
         } else if known?.id == vote.id {
@@ -38,7 +38,7 @@ extension BlogIndex.State {
     /// Returns a test whether a vote counts. Any program may write votes in its user's name, so the rules are checked here again.
     private func isCounted(in poll: Poll, of post: UInt64) -> (Vote) -> Bool {
         let (isGiven, isForAll) = (isGiven(in: poll, of: post), isForAll(post))
-        return { isGiven($0) && (isForAll || mayKnow(post, $0.by)) }
+        return { isGiven($0) && (isForAll || canRead(post, $0.by)) }
     }
 
     /// The same test, without the check that the voter may read the post now.
@@ -72,9 +72,9 @@ extension BlogIndex.State {
     // MARK: - The end of polls
 
     /// Adds the end of a post's poll to the agenda, or removes it.
-    mutating func schedule(endOf poll: Poll?, in post: UInt64, isThere: Bool) {
+    mutating func schedule(endOf poll: Poll?, in post: UInt64, isPresent: Bool) {
         guard let poll else { return }
-        if isThere { pollEnds.add(post, at: poll.end) } else { pollEnds.remove(post, at: poll.end) }
+        if isPresent { pollEnds.add(post, at: poll.end) } else { pollEnds.remove(post, at: poll.end) }
     }
 
     /// Notifies the authors and voters of polls that have ended.

@@ -4,16 +4,17 @@ import TupleSpace
 /// Posts that come, change and go.
 extension BlogIndex.State {
     /// - post: nil if the tuple is not a post. An update may have turned a post's tuple into something else.
-    mutating func change(_ post: Post?, _ event: Event, isThere: Bool) -> BlogChange? {
+    mutating func change(_ post: Post?, _ event: Event, isPresent: Bool) -> BlogChange? {
         let id = post?.id ?? event.tuple.id
         let key = id.rawValue
         // A post that gets a warning moves from `posts` to `limited`, and the two events may arrive in either order.
         let isElsewhere = limited[key].map { $0.tuple != event.tuple.id.rawValue } ?? false
-        guard !isElsewhere || isThere && event.space == BlogSpaces.limited else { return nil }
+        guard !isElsewhere || isPresent && event.space == BlogSpaces.limited else { return nil }
         let former = author(ofPost: key)
-        let new = isThere ? post : nil
+        let new = isPresent ? post : nil
         // A post that was fetched from elsewhere, and then sent to this site, is news like any other.
-        let isDelivered = new?.limited?.remote != nil && new?.isOld == false && limited[key]?.isOld ?? false
+        let isDelivered =
+            new?.limited?.remote != nil && new?.isBackfilled == false && limited[key]?.isBackfilled ?? false
         let stays = new != nil && new?.user == former && !isDelivered
         let readers = new == nil && former != nil ? self.readers(of: key) : nil
         let toldBefore = mentions(of: key)
@@ -23,7 +24,7 @@ extension BlogIndex.State {
         add(new)
         if stays {
             // The author of the answered post stays notified, even if the new text does not name them.
-            if let parent = parent(of: key), !new.isOld, toldBefore.contains(parent.author) {
+            if let parent = parent(of: key), !new.isBackfilled, toldBefore.contains(parent.author) {
                 tell(parent.author, .init(id: key, kind: .mention, from: new.user, post: key))
             }
         } else {
@@ -36,7 +37,7 @@ extension BlogIndex.State {
                 || !stays && !new.isNew
         }
         // Imported posts are not news.
-        if new.isOld { return nil }
+        if new.isBackfilled { return nil }
         return stays ? .changed(new) : .posted(new)
     }
 
@@ -67,16 +68,16 @@ extension BlogIndex.State {
                 let key = AccountName(name).key
                 if mentioned.count < Self.mentionsPerPost, !mentioned.contains(key) { mentioned.append(key) }
             case .handle(let name, let host):
-                if !post.isOld, !isRemote { federation.note(AccountName("\(name)@\(host)"), in: id) }
+                if !post.isBackfilled, !isRemote { federation.note(AccountName("\(name)@\(host)"), in: id) }
             case .text, .link: continue
             }
         }
-        for key in mentioned where !post.isOld {
+        for key in mentioned where !post.isBackfilled {
             guard let account = accounts[key], account.name != post.user else { continue }
             tell(account.name, .init(id: id, kind: .mention, from: post.user, post: id))
-            marks.set(.mention, id, by: Int32(number(of: account.name)), on: id, isThere: true)
+            marks.set(.mention, id, by: Int32(number(of: account.name)), on: id, isPresent: true)
         }
-        if !post.isOld { tellWatchers(of: post.user, posted: id) }
+        if !post.isBackfilled { tellWatchers(of: post.user, posted: id) }
     }
 
     /// A post notifies at most this many of the people whom it names.
@@ -91,13 +92,13 @@ extension BlogIndex.State {
         let details = new.remote == nil ? new.details : new.details.outline
         limited[id] = .init(
             tuple: new.tuple.rawValue, visibility: new.visibility, audience: Set(new.audience),
-            topic: TopicTable.key(post.topic), details: details, isOld: new.isOld)
+            topic: TopicTable.key(post.topic), details: details, isBackfilled: new.isBackfilled)
         // Pictures elsewhere are not stored here.
         for image in new.details.images where new.remote == nil {
-            picture(image.id.rawValue, in: id, by: post.user, isThere: true)
+            picture(image.id.rawValue, in: id, by: post.user, isPresent: true)
         }
-        schedule(endOf: new.isOld ? nil : new.details.poll, in: id, isThere: true)
-        if new.visibility == .direct { list(direct: id, for: new.audienceHere + [post.user], isThere: true) }
+        schedule(endOf: new.isBackfilled ? nil : new.details.poll, in: id, isPresent: true)
+        if new.visibility == .direct { list(direct: id, for: new.audienceHere + [post.user], isPresent: true) }
     }
 
     private mutating func remove(post id: UInt64) {
@@ -115,11 +116,11 @@ extension BlogIndex.State {
         }
         if let old {
             for image in old.details.images where !isRemote {
-                picture(image.id.rawValue, in: id, by: author, isThere: false)
+                picture(image.id.rawValue, in: id, by: author, isPresent: false)
             }
-            schedule(endOf: old.details.poll, in: id, isThere: false)
+            schedule(endOf: old.details.poll, in: id, isPresent: false)
             if old.visibility == .direct {
-                list(direct: id, for: old.audience.filter { !$0.isRemote } + [author], isThere: false)
+                list(direct: id, for: old.audience.filter { !$0.isRemote } + [author], isPresent: false)
             }
         }
         if place.topic != PostTable.noTopic {
@@ -127,10 +128,10 @@ extension BlogIndex.State {
             topics.remove(id, place.topic)
         }
         for (person, _) in marks.all(.mention, on: id) {
-            marks.set(.mention, id, by: person, on: id, isThere: false)
-            untell(people[Int(person)].name, mentionIn: id, by: author)
+            marks.set(.mention, id, by: person, on: id, isPresent: false)
+            retract(people[Int(person)].name, mentionIn: id, by: author)
         }
-        untellWatchers(of: author, posted: id)
+        retractFromWatchers(of: author, posted: id)
     }
 
     /// The post's author; nil if there is no such post.

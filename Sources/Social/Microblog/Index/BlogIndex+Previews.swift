@@ -11,8 +11,8 @@ extension BlogIndex.State {
         return nil
     }
 
-    mutating func change(_ card: PreviewCard, _ id: UInt64, isThere: Bool) -> BlogChange? {
-        let posts = previews.set(card, id, isThere: isThere)
+    mutating func change(_ card: PreviewCard, _ id: UInt64, isPresent: Bool) -> BlogChange? {
+        let posts = previews.set(card, id, isPresent: isPresent)
         let known = posts.compactMap { post in author(ofPost: post).map { (post: TupleID(post), author: $0) } }
         return known.isEmpty || !makesPreviews ? nil : .previewed(known)
     }
@@ -55,7 +55,7 @@ extension BlogIndex.State {
     /// thousands.
     private func maySendLink(of post: UInt64) -> Bool {
         guard makesPreviews, !isQuote(post), let place = posts[post], federation.posts[post] == nil,
-            limited[post].map({ $0.visibility != .direct && !$0.isOld }) ?? true
+            limited[post].map({ $0.visibility != .direct && !$0.isBackfilled }) ?? true
         else { return false }
         return topicRights.isEmpty || !isPrivate(topic: limited[post]?.topic ?? topics.key(of: place.topic))
     }

@@ -14,9 +14,9 @@ extension BlogIndex.State {
         if let reader, let person, people[person].blocked[author] != nil {
             // Apps name the person whom the reader blocks, but only if the reader could read the post without the block.
             let isBlockedBack = numbers[author].map { people[Int($0)].blocked[reader] != nil } ?? false
-            return !isBlockedBack && mayKnow(reader, despiteBlocks: true)(quoted) ? .blockedAccount : .unauthorized
+            return !isBlockedBack && canRead(reader, despiteBlocks: true)(quoted) ? .blockedAccount : .unauthorized
         }
-        guard mayKnow(quoted, reader) else { return .unauthorized }
+        guard canRead(quoted, reader) else { return .unauthorized }
         return person.map { people[$0].muted[author] != nil } ?? false ? .mutedAccount : .accepted
     }
 
@@ -71,7 +71,7 @@ extension BlogIndex.State {
     /// The posts that quote a post and still show it.
     func quotes(of post: UInt64, for reader: AccountName?, _ page: StatusPage) -> PageIDs {
         // Authors can withdraw their post from every quote, so they also find those by people whom they mute.
-        let isShown = author(ofPost: post) == reader ? mayKnow(reader) : isListed(for: reader)
+        let isShown = author(ofPost: post) == reader ? canRead(reader) : isListed(for: reader)
         let refusal = refusal(ofQuotesOf: post)
         return page.merge([quotes[post] ?? IDList()]) { isShown($0) && refusal($0) == nil }
     }
@@ -82,7 +82,7 @@ extension BlogIndex.State {
     /// The number of quotes that everybody may read.
     func quoteCount(of post: UInt64) -> Int {
         guard let quotes = quotes[post] else { return 0 }
-        let (isForAll, refusal) = (mayKnow(nil), refusal(ofQuotesOf: post))
+        let (isForAll, refusal) = (canRead(nil), refusal(ofQuotesOf: post))
         var (count, rest) = (0, Self.countedQuotes)
         quotes.forEach(newestFirst: true) { quote in
             if isForAll(quote), refusal(quote) == nil { count += 1 }
@@ -94,7 +94,7 @@ extension BlogIndex.State {
 
     mutating func connect(quote post: UInt64, by name: AccountName, to quoted: UInt64) {
         quotes[quoted, default: IDList()].insert(post)
-        if let author = author(ofPost: quoted), !(limited[post]?.isOld ?? false) {
+        if let author = author(ofPost: quoted), !(limited[post]?.isBackfilled ?? false) {
             tell(author, .init(id: post, kind: .quote, from: name, post: post))
         }
     }
@@ -102,7 +102,7 @@ extension BlogIndex.State {
     mutating func disconnect(quote post: UInt64, from quoted: UInt64) {
         quotes[quoted]?.remove(post)
         if quotes[quoted]?.isEmpty ?? false { quotes[quoted] = nil }
-        if let author = author(ofPost: quoted) { untell(author, post, only: .quote) }
+        if let author = author(ofPost: quoted) { retract(author, post, only: .quote) }
     }
 
     /// The posts that quoted this one before an edit, each with its author.
@@ -122,7 +122,7 @@ extension BlogIndex.State {
         }
     }
 
-    mutating func untellQuoters(of post: UInt64, edit: UInt64) {
-        for quote in quotes(of: post, before: edit) { untell(quote.author, edit, only: .quotedUpdate) }
+    mutating func retractFromQuoters(of post: UInt64, edit: UInt64) {
+        for quote in quotes(of: post, before: edit) { retract(quote.author, edit, only: .quotedUpdate) }
     }
 }

@@ -6,16 +6,16 @@ extension BlogIndex.State {
     /// - Parameters:
     ///   - reader: nil for a visitor who is not signed in.
     ///   - despiteBlocks: whether to ignore blocks between the reader and the author.
-    func mayKnow(_ reader: AccountName?, despiteBlocks: Bool = false) -> (UInt64) -> Bool {
-        let eyes = eyes(of: reader)
-        return { mayKnow($0, eyes, despiteBlocks: despiteBlocks) }
+    func canRead(_ reader: AccountName?, despiteBlocks: Bool = false) -> (UInt64) -> Bool {
+        let readerContext = readerContext(of: reader)
+        return { canRead($0, readerContext, despiteBlocks: despiteBlocks) }
     }
 
     /// The same for one post or boost. Such a test has a copy of the whole state, which costs more than the check itself.
-    func mayKnow(_ id: UInt64, _ reader: AccountName?) -> Bool { mayKnow(id, eyes(of: reader)) }
+    func canRead(_ id: UInt64, _ reader: AccountName?) -> Bool { canRead(id, readerContext(of: reader)) }
 
     /// A reader with what is the same for all posts.
-    struct Eyes {
+    struct ReaderContext {
         var reader: AccountName?
         /// Whether this stands for everybody, signed in or not. Visitors see only some of the public posts from elsewhere.
         var isEverybody = false
@@ -25,32 +25,32 @@ extension BlogIndex.State {
         var closed: Set<Int32> = []
     }
 
-    /// This is no initializer of `Eyes`, because Swift passes a copy of each argument to an initializer, and so of the whole state.
-    func eyes(of reader: AccountName?) -> Eyes {
-        var eyes = Eyes(reader: reader, person: reader.flatMap { numbers[$0] }.map(Int.init))
+    /// This is no initializer of `ReaderContext`, because Swift passes a copy of each argument to an initializer, and so of the whole state.
+    func readerContext(of reader: AccountName?) -> ReaderContext {
+        var readerContext = ReaderContext(reader: reader, person: reader.flatMap { numbers[$0] }.map(Int.init))
         for key in topicRights.keys where !isVisible(key, to: reader) {
-            if let number = topics.number(ofKey: key) { eyes.closed.insert(number) }
+            if let number = topics.number(ofKey: key) { readerContext.closed.insert(number) }
         }
-        return eyes
+        return readerContext
     }
 
-    /// The same test as `mayKnow(_:despiteBlocks:)` returns. For many posts, it needs no copy of the state.
-    func mayKnow(_ id: UInt64, _ eyes: Eyes, despiteBlocks: Bool = false) -> Bool {
+    /// The same test as `canRead(_:despiteBlocks:)` returns. For many posts, it needs no copy of the state.
+    func canRead(_ id: UInt64, _ readerContext: ReaderContext, despiteBlocks: Bool = false) -> Bool {
         let boost = facts.boosts[id]
         let post = boost?.post ?? id
         guard let place = posts[post] else { return true }
         let (author, booster) = (Int(place.author), boost.map { Int($0.by) })
-        if let reader = eyes.reader, !despiteBlocks {
-            if isBlocked(author, reader, eyes.person) { return false }
-            if let booster, isBlocked(booster, reader, eyes.person) { return false }
+        if let reader = readerContext.reader, !despiteBlocks {
+            if isBlocked(author, reader, readerContext.person) { return false }
+            if let booster, isBlocked(booster, reader, readerContext.person) { return false }
         }
-        if author == eyes.person { return true }
-        if eyes.closed.contains(place.topic) { return false }
-        return place.topic != PostTable.noTopic || mayRead(post, by: author, eyes)
+        if author == readerContext.person { return true }
+        if readerContext.closed.contains(place.topic) { return false }
+        return place.topic != PostTable.noTopic || mayRead(post, by: author, readerContext)
     }
 
     /// Whether the index has a post or boost with this id.
-    func isThere(_ id: UInt64) -> Bool { posts[boosts[id]?.post ?? id] != nil }
+    func isPresent(_ id: UInt64) -> Bool { posts[boosts[id]?.post ?? id] != nil }
 
     /// The author of a post, or the person who made this boost.
     func teller(of id: UInt64) -> AccountName? {
@@ -59,9 +59,9 @@ extension BlogIndex.State {
 
     /// Whether a user may report a post or boost: they can read it, or could until its author blocked them. Moderators will see it.
     func mayReport(_ id: UInt64, _ reader: AccountName) -> Bool {
-        guard isThere(id) else { return false }
+        guard isPresent(id) else { return false }
         if let host = reader.reportingServer { return isKnown(id, at: host) }
-        if mayKnow(reader, despiteBlocks: true)(id) { return true }
+        if canRead(reader, despiteBlocks: true)(id) { return true }
         let post = boosts[id]?.post ?? id
         // A block also removes the follower, who could read this post until then.
         guard let limited = limited[post], limited.visibility == .private, isVisible(limited.topic, to: reader),
@@ -78,23 +78,26 @@ extension BlogIndex.State {
     }
 
     /// The same test for posts from the tuplespace. If the index no longer has a limited post, it was just deleted, and nobody may read it.
-    func isThere(for reader: AccountName?) -> (Post) -> Bool {
-        let mayKnow = mayKnow(reader)
-        return { post in mayKnow(post.id.rawValue) && (post.limited == nil || limited[post.id.rawValue] != nil) }
+    func isPresent(for reader: AccountName?) -> (Post) -> Bool {
+        let canRead = canRead(reader)
+        return { post in canRead(post.id.rawValue) && (post.limited == nil || limited[post.id.rawValue] != nil) }
     }
 
     /// Whether a reader may read a post that is not public.
-    private func mayRead(_ post: UInt64, by author: Int, _ eyes: Eyes) -> Bool {
+    private func mayRead(_ post: UInt64, by author: Int, _ readerContext: ReaderContext) -> Bool {
         // Most posts on a home timeline may be from elsewhere, so look at the rest only if it matters.
-        if eyes.reader != nil, topicRights.isEmpty, limited.visibility(of: post)?.isClosed == false { return true }
-        guard let limited = limited[post], isVisible(limited.topic, to: eyes.reader) else { return false }
-        guard limited.visibility.isClosed else {
-            return eyes.reader != nil || eyes.isEverybody || federation.posts[post] == nil || isInThreadHere(post)
+        if readerContext.reader != nil, topicRights.isEmpty, limited.visibility(of: post)?.isClosed == false {
+            return true
         }
-        guard let reader = eyes.reader else { return false }
+        guard let limited = limited[post], isVisible(limited.topic, to: readerContext.reader) else { return false }
+        guard limited.visibility.isClosed else {
+            return readerContext.reader != nil || readerContext.isEverybody || federation.posts[post] == nil
+                || isInThreadHere(post)
+        }
+        guard let reader = readerContext.reader else { return false }
         if limited.audience.contains(reader) { return true }
         return limited.visibility == .private
-            && eyes.person.map { people[$0].following[people[author].name] != nil } ?? false
+            && readerContext.person.map { people[$0].following[people[author].name] != nil } ?? false
     }
 
     /// The number of posts from elsewhere, each an answer to the next, above which somebody here is sought.
@@ -139,13 +142,13 @@ extension BlogIndex.State {
         }
     }
 
-    /// The test of `mayKnow` for lists that contain more than the reader asked for by name. They also leave out users whom the reader mutes, and
+    /// The test of `canRead` for lists that contain more than the reader asked for by name. They also leave out users whom the reader mutes, and
     /// people elsewhere whom an admin limits.
     func isListed(for reader: AccountName?) -> (UInt64) -> Bool {
-        let mayKnow = mayKnow(reader)
+        let canRead = canRead(reader)
         let person = reader.flatMap(person)
         return { id in
-            guard mayKnow(id), !isLimited(id, for: person) else { return false }
+            guard canRead(id), !isLimited(id, for: person) else { return false }
             return person.map { !isHidden(id, from: $0) } ?? true
         }
     }
@@ -205,7 +208,7 @@ extension BlogIndex.State {
         // The search is limited, because a user may have imported thousands of posts that not everybody may read.
         var rest = closed == posts.count ? 0 : 1_000
         posts.forEach(newestFirst: true) { id in
-            if rest > 0, mayKnow(id, everybody) { newest = id }
+            if rest > 0, canRead(id, everybody) { newest = id }
             rest -= 1
             return newest == nil && rest > 0
         }
@@ -222,7 +225,7 @@ extension BlogIndex.State {
         let everybody = everybody
         var (count, rest) = (0, Self.countedAnswers)
         marks.forEachAnswer(to: post, newestFirst: true) { reply in
-            if mayKnow(reply, everybody) { count += 1 }
+            if canRead(reply, everybody) { count += 1 }
             rest -= 1
             return rest > 0
         }
@@ -233,16 +236,16 @@ extension BlogIndex.State {
     ///
     /// Visitors read some public posts only at their own servers. They still learn which post is answered, and so do the servers that get the answer.
     func isKnown(parent: UInt64, to reader: AccountName?) -> Bool {
-        posts[parent] != nil && (mayKnow(parent, reader) || reader == nil && isForAll(parent))
+        posts[parent] != nil && (canRead(parent, reader) || reader == nil && isForAll(parent))
     }
 
     /// Whether everybody may read a post. Visitors who are not signed in may still not see it here, if it is from elsewhere.
-    func isForAll(_ post: UInt64) -> Bool { mayKnow(post, everybody) }
+    func isForAll(_ post: UInt64) -> Bool { canRead(post, everybody) }
 
-    private var everybody: Eyes {
-        var eyes = eyes(of: nil)
-        eyes.isEverybody = true
-        return eyes
+    private var everybody: ReaderContext {
+        var readerContext = readerContext(of: nil)
+        readerContext.isEverybody = true
+        return readerContext
     }
 
     /// The users who may read a post; nil: everybody. Some of them may block the author, or be blocked: see `isBlocked`.

@@ -80,14 +80,14 @@ extension BlogIndex.State {
     func answers(to post: UInt64, before last: UInt64?, upTo limit: Int, for reader: AccountName?)
         -> BlogIndex.AnswerPage
     {
-        let (isListed, mayKnow) = (isListed(for: reader), mayKnow(reader))
+        let (isListed, canRead) = (isListed(for: reader), canRead(reader))
         // A thread that does not branch fills the page.
         let room = max(Self.shownBelow, limit / max(1, marks.count(.answer, on: post)))
         var (page, last, rest) = (BlogIndex.AnswerPage(), last, StatusPage.lookedAt)
         marks.forEachAnswer(to: post, below: last, newestFirst: true) { answer in
             guard page.ids.count < limit, rest > 0 else {
                 // The next page can begin anywhere between two answers. The id of a hidden one would tell when it was written.
-                page.earlier = last.map { mayKnow($0) ? $0 : answer + ($0 - answer + 1) / 2 }
+                page.earlier = last.map { canRead($0) ? $0 : answer + ($0 - answer + 1) / 2 }
                 return false
             }
             (last, rest) = (answer, rest - 1)
@@ -161,10 +161,10 @@ extension BlogIndex.State {
 
     /// The newest answer in any thread that the reader may know of.
     func newestAnswer(for reader: AccountName?) -> UInt64? {
-        let mayKnow = mayKnow(reader)
+        let canRead = canRead(reader)
         var (newest, rest) = (UInt64?.none, StatusPage.lookedAt)
         allAnswers.forEach(newestFirst: true) { answer in
-            if mayKnow(answer) { newest = answer }
+            if canRead(answer) { newest = answer }
             rest -= 1
             return newest == nil && rest > 0
         }

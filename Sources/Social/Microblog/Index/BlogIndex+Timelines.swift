@@ -6,7 +6,8 @@ extension BlogIndex.State {
     /// - withRepeats: whether to include boosts of posts that came not long before.
     func home(of name: AccountName, withRepeats: Bool, _ page: StatusPage) -> PageIDs {
         guard let person = person(name) else { return page.merge([]) }
-        let tests = HomeTests(eyes: eyes(of: name), passesOptions: passesFollowOptions(of: name, atHome: true))
+        let tests = HomeTests(
+            readerContext: readerContext(of: name), passesOptions: passesFollowOptions(of: name, atHome: true))
         func isShown(_ id: UInt64) -> Bool {
             isMeant(id, for: person, tests) && (withRepeats || !isRepeated(id, for: person, tests))
         }
@@ -67,13 +68,13 @@ extension BlogIndex.State {
 
     /// What is the same for all posts on somebody's home timeline.
     private struct HomeTests {
-        var eyes: Eyes
+        var readerContext: ReaderContext
         /// Nil if the reader has no such options.
         var passesOptions: ((UInt64) -> Bool)?
     }
 
     private func isMeant(_ id: UInt64, for person: BlogIndex.Person, _ tests: HomeTests) -> Bool {
-        mayKnow(id, tests.eyes) && isWanted(id, atHomeOf: person) && tests.passesOptions?(id) ?? true
+        canRead(id, tests.readerContext) && isWanted(id, atHomeOf: person) && tests.passesOptions?(id) ?? true
     }
 
     /// For so many milliseconds, nobody needs to see a post again because somebody boosted it.
@@ -105,7 +106,8 @@ extension BlogIndex.State {
         guard let person = person(name) else { return false }
         guard person.following[author] != nil || person.topics.keys.contains(where: { topics.contains(id, under: $0) })
         else { return false }
-        let tests = HomeTests(eyes: eyes(of: name), passesOptions: passesFollowOptions(of: name, atHome: true))
+        let tests = HomeTests(
+            readerContext: readerContext(of: name), passesOptions: passesFollowOptions(of: name, atHome: true))
         return isMeant(id, for: person, tests) && !isRepeated(id, for: person, tests)
     }
 
@@ -152,9 +154,9 @@ extension BlogIndex.State {
         _ page: StatusPage
     ) -> PageIDs {
         guard let person = person(author), seesProfile(of: author, reader) else { return page.merge([]) }
-        let mayKnow = mayKnow(reader)
+        let canRead = canRead(reader)
         return page.merge(without.contains(.boosts) ? [person.posts] : [person.posts, person.boosts]) { id in
-            guard mayKnow(id), isWhole(id) else { return false }
+            guard canRead(id), isWhole(id) else { return false }
             if without.contains(.replies) {
                 let isToOther = parent(of: id).map { $0.author != author } ?? lacksParent(id)
                 if isToOther { return false }

@@ -4,9 +4,9 @@ import TupleSpace
 /// also find posts there that only contain the topic as a `#word`.
 extension BlogIndex.State {
     /// - id: the id of the tuple that states the right.
-    mutating func changeRights(by id: UInt64, _ fields: [String], isThere: Bool) {
+    mutating func changeRights(by id: UInt64, _ fields: [String], isPresent: Bool) {
         guard fields.count >= 2 else { return }
-        if isThere {
+        if isPresent {
             topicFacts[id] = fields
         } else {
             // A tuple can end twice: a session takes and holds it, and then its lease expires. Another tuple may also state the same right.
@@ -16,13 +16,13 @@ extension BlogIndex.State {
         func change(_ names: inout [AccountName]) {
             let name = AccountName(fields[2])
             names.removeAll { $0 == name }
-            if isThere { names.append(name) }
+            if isPresent { names.append(name) }
         }
         switch (fields[0], fields.count) {
-        case (TopicRight.restricted, 2): rights.isRestricted = isThere
+        case (TopicRight.restricted, 2): rights.isRestricted = isPresent
         case (TopicRight.isPrivate, 2):
-            if rights.isPrivate != isThere { count(postsUnder: TopicTable.key(fields[1]), asClosed: isThere) }
-            rights.isPrivate = isThere
+            if rights.isPrivate != isPresent { count(postsUnder: TopicTable.key(fields[1]), asClosed: isPresent) }
+            rights.isPrivate = isPresent
         case (TopicRight.poster, 3): change(&rights.posters)
         case (TopicRight.reader, 3): change(&rights.readers)
         default: return
@@ -32,7 +32,7 @@ extension BlogIndex.State {
         knownConversations.forgetAll()
         if !rights.isRestricted, !rights.isPrivate {
             topicNames[key] = nil
-        } else if isThere, fields.count == 2 {
+        } else if isPresent, fields.count == 2 {
             topicNames[key] = Spelling.written([topicNames[key], fields[1]].compactMap { $0 })
         }
     }
@@ -102,12 +102,12 @@ extension BlogIndex.State {
 
     /// Returns a test whether a reader sees any post in a topic. The name of a topic can reveal what unreadable posts are about.
     func isKnown(to reader: AccountName?) -> (TopicTable.Topic) -> Bool {
-        let mayKnow = mayKnow(reader)
+        let canRead = canRead(reader)
         return { topic in
             guard isVisible(topic.key, to: reader) else { return false }
             var (isKnown, rest) = (false, StatusPage.lookedAt)
             topic.posts.forEach(newestFirst: true) { id in
-                (isKnown, rest) = (mayKnow(id), rest - 1)
+                (isKnown, rest) = (canRead(id), rest - 1)
                 return !isKnown && rest > 0
             }
             return isKnown
@@ -118,9 +118,9 @@ extension BlogIndex.State {
         var summary = TopicSummary(name: topic.name)
         let midnight = now / Self.day * Self.day
         var people: Set<AccountName> = []
-        let mayKnow = mayKnow(reader)
+        let canRead = canRead(reader)
         topic.posts.forEach(above: clock.firstID(at: midnight).rawValue, newestFirst: true) { id in
-            guard mayKnow(id) else { return true }
+            guard canRead(id) else { return true }
             summary.postsToday += 1
             if let author = author(ofPost: id) { people.insert(author) }
             return true

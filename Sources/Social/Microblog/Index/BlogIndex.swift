@@ -114,11 +114,11 @@ package final class BlogIndex: Sendable {
         /// The key of the post's topic.
         var topic: String
         var details: PostDetails
-        var isOld: Bool
+        var isBackfilled: Bool
     }
 
     /// What a post's author says about it in tuples beside the post.
-    struct Claims: Sendable {
+    struct PostMetadata: Sendable {
         var parent: (post: UInt64, author: AccountName)?
         var details: PostDetails?
         /// The last tuple with an earlier version of the post. Its id tells when the post was edited.
@@ -239,70 +239,70 @@ extension BlogIndex.State {
 
     mutating func apply(_ event: Event) -> BlogChange? {
         let (id, fields) = (event.tuple.id.rawValue, event.tuple.tuple.fields)
-        let isThere = event.kind.makesVisible
+        let isPresent = event.kind.makesVisible
         switch event.space {
         case BlogSpaces.posts, BlogSpaces.limited:
-            return change(Post(event.tuple, in: event.space), event, isThere: isThere)
+            return change(Post(event.tuple, in: event.space), event, isPresent: isPresent)
         case BlogSpaces.accounts:
-            if isThere { add(event.tuple) } else { remove(account: id) }
+            if isPresent { add(event.tuple) } else { remove(account: id) }
             return nil
         case BlogSpaces.sessions:
             guard let session = SessionRecord(event.tuple) else { return nil }
-            sessions[session.digest] = isThere ? session : nil
+            sessions[session.digest] = isPresent ? session : nil
             return nil
         case BlogSpaces.topics:
-            changeRights(by: id, fields.compactMap(\.text), isThere: isThere)
+            changeRights(by: id, fields.compactMap(\.text), isPresent: isPresent)
             return nil
         case BlogSpaces.reports:
             if let copy = ReportedPost(event.tuple) {
-                media.set(copy, isThere: isThere)
+                media.set(copy, isPresent: isPresent)
                 return nil
             }
             // Resolved reports have one more field, as long as that can be undone.
             let former = openReports.removeValue(forKey: id)
-            if isThere, fields.count == 5, let name = fields[0].name, let reporter = fields[1].name {
+            if isPresent, fields.count == 5, let name = fields[0].name, let reporter = fields[1].name {
                 openReports[id] = (name, reporter)
                 // The reporter's account was deleted, so nothing may name them any more. That is no news.
-                if former != nil { untellModerators(ofReport: id) }
+                if former != nil { retractFromModerators(ofReport: id) }
                 tellModerators(ofReport: id, by: reporter)
                 if former != nil { told?.removeAll { $0.notification.id == id } }
             }
             return .reported
         case FederationSpaces.people, FederationSpaces.rules:
-            federation.change(event.space, event.tuple, isThere: isThere, secret)
+            federation.change(event.space, event.tuple, isPresent: isPresent, secret)
             if event.kind == .expire, let person = RemotePerson(fields), hasPosts(by: AccountName(person.name)) {
                 federation.miss(person)
             }
-            if event.space == FederationSpaces.people { decide(byTupleElsewhere: fields, id, isThere: isThere) }
+            if event.space == FederationSpaces.people { decide(byTupleElsewhere: fields, id, isPresent: isPresent) }
             return nil
         case BlogSpaces.settings:
-            if federation.change(setting: fields, id, isThere: isThere) {
+            if federation.change(setting: fields, id, isPresent: isPresent) {
                 noteFederation()
                 return nil
             }
             if let site = Site(fields) {
                 // One transaction replaces the tuple, and its two events may arrive in either order.
-                if isThere { self.site = (id, site) } else if self.site.id == id { self.site = (0, Site()) }
+                if isPresent { self.site = (id, site) } else if self.site.id == id { self.site = (0, Site()) }
                 return nil
             }
             if let origin = SiteOrigin(fields) {
-                if isThere { self.origin = (id, origin) } else if self.origin?.id == id { self.origin = nil }
+                if isPresent { self.origin = (id, origin) } else if self.origin?.id == id { self.origin = nil }
                 return nil
             }
             if let address = ServedAddress(fields) {
-                addresses[id] = isThere ? address : nil
+                addresses[id] = isPresent ? address : nil
                 return nil
             }
             if let choice = PreviewChoice(fields) {
-                previews.set(choice, id, isThere: isThere)
+                previews.set(choice, id, isPresent: isPresent)
                 return nil
             }
             guard fields.count == 2, fields[0].text == "secret", let bytes = fields[1].bytes else { return nil }
-            if isThere { secret = bytes } else if secret == bytes { secret = nil }
+            if isPresent { secret = bytes } else if secret == bytes { secret = nil }
             return nil
         case BlogSpaces.media:
-            media.set(id, isThere ? PictureRecord(fields) : nil)
-            return PreviewCard(fields).flatMap { change($0, id, isThere: isThere) }
+            media.set(id, isPresent ? PictureRecord(fields) : nil)
+            return PreviewCard(fields).flatMap { change($0, id, isPresent: isPresent) }
         case BlogSpaces.relations, BlogSpaces.own:
             var gone: BlogChange?
             let old = facts[id]
@@ -317,12 +317,12 @@ extension BlogIndex.State {
                 case .withdrawnQuote: gone = .fact(old, id: event.tuple.id)
                 default: break
                 }
-                change(old, id, isThere: false)
+                change(old, id, isPresent: false)
             }
-            guard isThere, let fact = Fact(fields), fact.space == event.space,
+            guard isPresent, let fact = Fact(fields), fact.space == event.space,
                 !requests.mustRenew(fact, insteadOf: old, event)
             else { return gone }
-            change(fact, id, isThere: true)
+            change(fact, id, isPresent: true)
             return .fact(fact, id: event.tuple.id)
         default: return nil
         }

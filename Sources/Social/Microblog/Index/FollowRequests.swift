@@ -83,33 +83,33 @@ struct FollowRequests: Sendable {
 
     // MARK: - Changing
 
-    fileprivate mutating func approve(_ name: AccountName, _ id: UInt64, isThere: Bool) {
-        Self.set(id, isThere: isThere, in: &approving, of: name)
+    fileprivate mutating func approve(_ name: AccountName, _ id: UInt64, isPresent: Bool) {
+        Self.set(id, isPresent: isPresent, in: &approving, of: name)
     }
 
-    fileprivate mutating func agree(_ pair: Pair, _ id: UInt64, isThere: Bool) {
-        Self.set(id, isThere: isThere, in: &agreements, of: pair)
+    fileprivate mutating func agree(_ pair: Pair, _ id: UInt64, isPresent: Bool) {
+        Self.set(id, isPresent: isPresent, in: &agreements, of: pair)
     }
 
-    private static func set<Key>(_ id: UInt64, isThere: Bool, in lists: inout [Key: IDList], of key: Key) {
+    private static func set<Key>(_ id: UInt64, isPresent: Bool, in lists: inout [Key: IDList], of key: Key) {
         var list = lists.removeValue(forKey: key) ?? IDList()
-        if isThere { list.insert(id) } else { list.remove(id) }
+        if isPresent { list.insert(id) } else { list.remove(id) }
         if !list.isEmpty { lists[key] = list }
     }
 }
 
 extension BlogIndex.State {
     /// Applies a follow that was written or removed.
-    mutating func follow(_ other: AccountName, _ id: UInt64, by name: AccountName, isThere: Bool) {
+    mutating func follow(_ other: AccountName, _ id: UInt64, by name: AccountName, isPresent: Bool) {
         let (pair, former) = (FollowRequests.Pair(name, other), follow(other, by: name))
         if former == nil {
             // Each page of the home timeline reads the posts of every followed user, so their number is limited.
             let person = number(of: name)
             let count = people[person].following.count + (requests.asked[name]?.count ?? 0)
-            guard isThere, count < BlogLimits.follows else { return }
+            guard isPresent, count < BlogLimits.follows else { return }
         }
-        let latest = repeated.change(.init(.follow, by: name, other.text), id, isThere: isThere, former: former)
-        settle(pair, latest, isNews: isThere)
+        let latest = repeated.change(.init(.follow, by: name, other.text), id, isPresent: isPresent, former: former)
+        settle(pair, latest, isNews: isPresent)
     }
 
     /// The tuple of a follow, whether it counts or waits.
@@ -155,7 +155,7 @@ extension BlogIndex.State {
             if former == nil { people[person].followed.append(place) }
             if now == nil { people[person].followed.removeAll { $0 == place } }
         }
-        if let former { untell(other, former, only: .follow) }
+        if let former { retract(other, former, only: .follow) }
         if let now {
             tell(other, .init(id: now, kind: .follow, from: name, post: nil), isNews: isNews && former == nil)
         }
@@ -169,7 +169,7 @@ extension BlogIndex.State {
         if requests.waiting[other]?.isEmpty ?? false { requests.waiting[other] = nil }
         if now == nil { requests.asked[name]?.remove(other) } else { requests.asked[name, default: []].insert(other) }
         if requests.asked[name]?.isEmpty ?? false { requests.asked[name] = nil }
-        if let former { untell(other, former, only: .followRequest) }
+        if let former { retract(other, former, only: .followRequest) }
         guard let now else { return }
         tell(other, .init(id: now, kind: .followRequest, from: name, post: nil), isNews: isNews && former == nil)
     }
@@ -182,37 +182,37 @@ extension BlogIndex.State {
     // MARK: - What decides
 
     /// Applies a record that says which follows count, or where somebody has moved.
-    mutating func decide(by record: PersonalRecord, _ id: UInt64, isThere: Bool) {
+    mutating func decide(by record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
         switch record.kind {
         case .approvesFollowers:
             guard record.values == [.bool(true)] else { return }
-            requests.approve(record.by, id, isThere: isThere)
+            requests.approve(record.by, id, isPresent: isPresent)
             settle(allFollowsOf: record.by)
         case .approvedFollower:
             guard record.values.count == 1, let follower = record.values[0].name else { return }
-            requests.agree(.init(follower, record.by), id, isThere: isThere)
+            requests.agree(.init(follower, record.by), id, isPresent: isPresent)
             settle(.init(follower, record.by))
-        case .acceptingFollowers: requests.accepting[id] = isThere ? record : nil
+        case .acceptingFollowers: requests.accepting[id] = isPresent ? record : nil
         case .successor:
             guard record.values.count == 2, let account = record.values[1].text else { return }
-            changeSuccessor(of: record.by, to: isThere ? account : nil, id)
+            changeSuccessor(of: record.by, to: isPresent ? account : nil, id)
         case .blockedHost:
             guard record.values.count == 1, let host = record.values[0].text else { return }
-            people[number(of: record.by)].blockedHosts.change(host, id, isThere: isThere)
+            people[number(of: record.by)].blockedHosts.change(host, id, isPresent: isPresent)
             knownConversations.forget([record.by])
         default: return
         }
     }
 
     /// Applies a tuple about people elsewhere: they have accepted a follow, or have moved.
-    mutating func decide(byTupleElsewhere fields: [Value], _ id: UInt64, isThere: Bool) {
+    mutating func decide(byTupleElsewhere fields: [Value], _ id: UInt64, isPresent: Bool) {
         if let follow = RemoteFollow(fields) {
             let pair = FollowRequests.Pair(AccountName(follow.follower), AccountName(follow.followed))
             guard pair.followed.isRemote else { return }
-            requests.agree(pair, id, isThere: isThere)
+            requests.agree(pair, id, isPresent: isPresent)
             settle(pair)
         } else if fields.count == 3, let name = fields[1].name, let entries = fields[2].entries {
-            changeSuccessor(of: name, to: isThere ? entries["successor"]?.text : nil, id)
+            changeSuccessor(of: name, to: isPresent ? entries["successor"]?.text : nil, id)
         }
     }
 

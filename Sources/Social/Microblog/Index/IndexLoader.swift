@@ -118,7 +118,7 @@ struct IndexLoader {
         guard let author = rest.nextString().flatMap({ knownPerson($0) }) else { return false }
         let person = person(name)
         state.facts.add(kind, id, on: post, by: person, author: author)
-        state.marks.set(kind, id, by: person, on: post, isThere: true)
+        state.marks.set(kind, id, by: person, on: post, isPresent: true)
         var told = state.posts.seek(post)?.author
         if let reader = told, !isTold(reader, of: id, by: person) { told = nil }
         gathered.add(.init(id: id, post: post, by: person, told: told, isBoost: kind == .boost))
@@ -155,8 +155,8 @@ struct IndexLoader {
             state.marks.value(of: .parent, by: person, on: post) == nil
         else { return false }
         state.facts.add(reply: id, in: post, by: person, to: parent, author: author)
-        state.marks.set(.parent, id, by: person, on: post, isThere: true)
-        state.marks.set(answer: post, to: parent, isThere: true)
+        state.marks.set(.parent, id, by: person, on: post, isPresent: true)
+        state.marks.set(answer: post, to: parent, isPresent: true)
         state.allAnswers.insert(post)
         let reader = state.posts[parent]?.author ?? author
         if isTold(reader, of: post, by: person) {
@@ -174,14 +174,14 @@ struct IndexLoader {
             let person = person(name)
             if state.marks.value(of: .details, by: person, on: post) == nil {
                 state.facts.add(detailsLike: number, id, of: post, by: person)
-                state.marks.set(.details, id, by: person, on: post, isThere: true)
+                state.marks.set(.details, id, by: person, on: post, isPresent: true)
                 return true
             }
         }
         var reader = ByteReader(encoded)
         guard let entries = try? Value(from: &reader).entries else { return false }
         let (new, author) = (PostDetails(entries), state.people[Int(person(name))].name)
-        state.change(.details(by: author, post: post, new), id, isThere: true)
+        state.change(.details(by: author, post: post, new), id, isPresent: true)
         if new.areCommon, details[encoded] == nil, let number = state.facts.number(ofDetailsIn: id) {
             details.add(encoded, number)
         }

@@ -8,7 +8,7 @@ struct LimitedTable: Sendable {
         var details: Int32
         /// The place in `visibilities`.
         var visibility: UInt8
-        var isOld: Bool
+        var isBackfilled: Bool
     }
 
     private var rows = IDTable<Row>()
@@ -24,7 +24,8 @@ struct LimitedTable: Sendable {
             guard let row = rows[id] else { return nil }
             return .init(
                 tuple: row.tuple, visibility: Self.visibility(row), audience: audiences[id] ?? [],
-                topic: topics[row.topic] ?? "", details: details[row.details] ?? PostDetails(), isOld: row.isOld)
+                topic: topics[row.topic] ?? "", details: details[row.details] ?? PostDetails(),
+                isBackfilled: row.isBackfilled)
         }
         set {
             if let old = rows.removeValue(forKey: id) {
@@ -37,7 +38,7 @@ struct LimitedTable: Sendable {
             rows[id] = Row(
                 tuple: newValue.tuple, topic: topics.add(newValue.topic),
                 details: details.add(newValue.details, isCommon: newValue.details.areCommon),
-                visibility: UInt8(visibility), isOld: newValue.isOld)
+                visibility: UInt8(visibility), isBackfilled: newValue.isBackfilled)
         }
     }
 

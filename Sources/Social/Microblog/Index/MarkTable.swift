@@ -73,12 +73,12 @@ struct MarkTable: Sendable {
 
     /// Whether anything is known about a post.
     func contains(_ post: UInt64) -> Bool {
-        var isThere = false
+        var isPresent = false
         forEach(from: 0, to: .max, of: post) { _ in
-            isThere = true
+            isPresent = true
             return false
         }
-        return isThere
+        return isPresent
     }
 
     private func forEach(
@@ -96,9 +96,9 @@ struct MarkTable: Sendable {
 
     /// Adds a tuple, or removes it.
     @discardableResult
-    private mutating func change(_ row: Row, isThere: Bool) -> Change {
+    private mutating func change(_ row: Row, isPresent: Bool) -> Change {
         let (key, id) = (row.key, row.id)
-        if isThere {
+        if isPresent {
             guard let former = rows.set(row) else { return (nil, id) }
             if former.id > id { rows.set(former) }
             if former.id != id { earlier[key, default: IDList()].insert(min(former.id, id)) }
@@ -131,8 +131,8 @@ struct MarkTable: Sendable {
     }
 
     /// Adds a mark, or removes it. The mark stays if another tuple states the same.
-    mutating func set(_ kind: Kind, _ id: UInt64, by person: Int32, on post: UInt64, isThere: Bool) {
-        change(Row(post, Self.tag(kind, by: person), id), isThere: isThere)
+    mutating func set(_ kind: Kind, _ id: UInt64, by person: Int32, on post: UInt64, isPresent: Bool) {
+        change(Row(post, Self.tag(kind, by: person), id), isPresent: isPresent)
     }
 
     func count(_ kind: Kind, on post: UInt64) -> Int {
@@ -154,8 +154,8 @@ struct MarkTable: Sendable {
 
     // MARK: - Answers
 
-    mutating func set(answer: UInt64, to post: UInt64, isThere: Bool) {
-        set(.answer, answer, by: 0, on: post, isThere: isThere)
+    mutating func set(answer: UInt64, to post: UInt64, isPresent: Bool) {
+        set(.answer, answer, by: 0, on: post, isPresent: isPresent)
     }
 
     /// Calls `visit` with the answers to a post, as their authors claim, until it returns false.
@@ -199,7 +199,7 @@ struct MarkTable: Sendable {
 
     /// Adds a tuple with a claim, or removes it.
     @discardableResult
-    mutating func set(_ claim: Claim, _ id: UInt64, by person: Int32, on post: UInt64, isThere: Bool) -> Change {
-        change(Row(post, Self.tag(claim, by: person), id), isThere: isThere)
+    mutating func set(_ claim: Claim, _ id: UInt64, by person: Int32, on post: UInt64, isPresent: Bool) -> Change {
+        change(Row(post, Self.tag(claim, by: person), id), isPresent: isPresent)
     }
 }

@@ -28,12 +28,12 @@ struct PictureTable: Sendable {
         refer(to: new, insteadOf: old)
     }
 
-    mutating func set(_ copy: ReportedPost, isThere: Bool) {
+    mutating func set(_ copy: ReportedPost, isPresent: Bool) {
         for (picture, record) in copy.pictures {
             let old = reported[picture]?[copy.tuple.rawValue]?.files?.blobs ?? []
-            reported[picture, default: [:]][copy.tuple.rawValue] = isThere ? record : nil
+            reported[picture, default: [:]][copy.tuple.rawValue] = isPresent ? record : nil
             if reported[picture]?.isEmpty ?? false { reported[picture] = nil }
-            refer(to: isThere ? record.files?.blobs ?? [] : [], insteadOf: old)
+            refer(to: isPresent ? record.files?.blobs ?? [] : [], insteadOf: old)
         }
     }
 

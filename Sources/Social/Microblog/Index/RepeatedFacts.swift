@@ -25,8 +25,8 @@ struct RepeatedFacts: Sendable {
     /// Notes a tuple that was written or removed.
     /// - former: the tuple that the caller has for this fact.
     /// - Returns: the latest tuple that states the fact now; nil if there is none.
-    mutating func change(_ key: Key, _ id: UInt64, isThere: Bool, former: UInt64?) -> UInt64? {
-        if isThere {
+    mutating func change(_ key: Key, _ id: UInt64, isPresent: Bool, former: UInt64?) -> UInt64? {
+        if isPresent {
             guard let former, former != id else { return id }
             // The value is removed from the dictionary first, so that it is changed in place and not copied.
             var all = tuples.removeValue(forKey: key) ?? IDList()

@@ -55,7 +55,7 @@ extension ModerationService {
         else { return [] }
         let addresses = try await database.addresses(ofPostsElsewhere: posts)
         let report = ForwardedReport(about: person.id, addresses, comment: comment)
-        var act = OutgoingAct(.report, by: "", isByServer: true)
+        var act = OutboxEntry(.report, by: "", isByServer: true)
         act.to = [name.text]
         return [
             .write(report.fields, to: BlogSpaces.reports, lease: .milliseconds(FederationLimits.actMilliseconds)),
@@ -63,7 +63,7 @@ extension ModerationService {
         ]
     }
 
-    /// The content of an `OutgoingAct` with the action `report`.
+    /// The content of an `OutboxEntry` with the action `report`.
     /// - id: the act's object.
     package func forwardedReport(_ id: UInt64) async throws -> ForwardedReport? {
         let page = Page(only: TupleID(id))
@@ -133,8 +133,8 @@ extension BlogIndex.State {
         if isForAll(post) { return true }
         // Some posts never leave this site, whoever they mention. Another server could only guess their ids.
         guard mayBeElsewhere(post), let limited = limited[post] else { return false }
-        func isThere(_ name: AccountName) -> Bool { federation.account(named: name)?.remote?.host == host }
-        return limited.audience.contains(where: isThere)
-            || limited.visibility == .private && (federation.followers[author] ?? [:]).keys.contains(where: isThere)
+        func isPresent(_ name: AccountName) -> Bool { federation.account(named: name)?.remote?.host == host }
+        return limited.audience.contains(where: isPresent)
+            || limited.visibility == .private && (federation.followers[author] ?? [:]).keys.contains(where: isPresent)
     }
 }

@@ -13,7 +13,7 @@ extension ModerationService {
         }
         let category = try Report.checked(category: category)
         // Another server may have just written the posts.
-        await index.wait { state in posts.allSatisfy { state.isThere($0.rawValue) } }
+        await index.wait { state in posts.allSatisfy { state.isPresent($0.rawValue) } }
         // Moderators see the reported posts, so the reporter must be allowed to see them, too. Posts of other people are not part of the report: not
         // every moderator handles reports about those.
         let posts = index.read { $0.reportable(posts, of: name, by: user.name) }

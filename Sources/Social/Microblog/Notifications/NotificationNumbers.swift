@@ -120,9 +120,9 @@ extension BlogIndex.Attention {
     /// Users may write any number of such records in their own name, so those beyond this limit are ignored.
     private static let numberLimit = 4 * BlogLimits.notifications
 
-    mutating func number(_ record: PersonalRecord, isThere: Bool) {
-        for entry in NumberBatch(record)?.entries ?? [] where !isThere || numbers.count < Self.numberLimit {
-            numbers[entry.id] = isThere ? entry.number : nil
+    mutating func number(_ record: PersonalRecord, isPresent: Bool) {
+        for entry in NumberBatch(record)?.entries ?? [] where !isPresent || numbers.count < Self.numberLimit {
+            numbers[entry.id] = isPresent ? entry.number : nil
         }
     }
 }

@@ -14,7 +14,7 @@ package struct PostponedPush: Hashable, Sendable {
 
     private static let kind = Value.string("postponed push")
     /// The time that servers have for the next attempt. After that, the notification is too old to be sent.
-    private static let patience: UInt64 = 3_600_000
+    private static let timeout: UInt64 = 3_600_000
 
     package init(of user: AccountName, to subscription: TupleID, _ notification: UInt64, due: UInt64) {
         (self.user, self.subscription, self.notification, self.due) = (user, subscription, notification, due)
@@ -61,7 +61,7 @@ package struct PostponedPush: Hashable, Sendable {
     }
 
     func written(at now: UInt64) -> Transaction.Step {
-        let lease = max(now, due) - now + Self.patience
+        let lease = max(now, due) - now + Self.timeout
         return .write(fields, to: BlogSpaces.settings, lease: .milliseconds(lease))
     }
 }

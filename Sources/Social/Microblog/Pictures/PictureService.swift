@@ -13,5 +13,5 @@ package struct PictureService: BlogService {
     /// How long a picture stays that nothing shows.
     let looseImageMilliseconds: UInt64
     /// Limits how many pictures are processed at once, because each may take much memory.
-    let turns = Turns(2, waiting: 64)
+    let turns = ConcurrencyLimit(2, waiting: 64)
 }

@@ -12,7 +12,7 @@ struct LimitedPost: Hashable, Sendable {
     var isShared = false
     var details = PostDetails()
     /// Whether the post was written elsewhere, and imported here.
-    var isOld = false
+    var isBackfilled = false
     /// Nil unless a person on another server wrote the post.
     var remote: RemoteOrigin?
 
@@ -47,7 +47,7 @@ extension Post {
         else { return nil }
         self.init(id: id == 0 ? stored.id : TupleID(id), user: user, topic: topic, message: message)
         var limited = LimitedPost(tuple: stored.id, visibility: visibility, details: PostDetails(entries))
-        limited.isOld = entries["old"] == .bool(true)
+        limited.isBackfilled = entries["old"] == .bool(true)
         limited.isShared = entries["shared"] == .bool(true)
         limited.remote = RemoteOrigin(entries)
         if case .list(let names)? = entries["audience"] { limited.audience = names.compactMap(\.name) }
@@ -55,7 +55,7 @@ extension Post {
     }
 
     /// Whether the post was imported. If so, it is not news, and notifies nobody.
-    var isOld: Bool { limited?.isOld ?? false }
+    var isBackfilled: Bool { limited?.isBackfilled ?? false }
 
     /// The space of the post's tuple.
     var space: String { limited == nil ? BlogSpaces.posts : BlogSpaces.limited }
@@ -71,7 +71,7 @@ extension Post {
         let more = Value.map([
             "visibility": visibility == .public ? nil : .string(visibility.rawValue),
             "audience": audience.isEmpty ? nil : .list(audience.map { .name($0) }),
-            "old": limited.isOld ? .bool(true) : nil, "shared": limited.isShared ? .bool(true) : nil,
+            "old": limited.isBackfilled ? .bool(true) : nil, "shared": limited.isShared ? .bool(true) : nil,
         ])
         let details = ((limited.details.value.entries ?? []) + (more.entries ?? []) + (limited.remote?.entries ?? []))
             .sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }

@@ -26,7 +26,7 @@ extension PostService {
         let left = pictures.onlyShown(by: id, old.images.map(\.id), of: user.name)
         if post.limited != nil {
             new.limited?.details = details
-            if post.visibility.isClosed, !post.isOld {
+            if post.visibility.isClosed, !post.isBackfilled {
                 new.limited?.audience = audience(of: post, saying: new.message)
             }
         } else if !details.warning.isEmpty, (try? await database.openLimited()) != nil {
@@ -106,7 +106,7 @@ extension PostService {
         for _ in 0..<8 {
             do { return try await body() } catch let changed as PostHasChanged {
                 let post = changed.post
-                guard try await !isThere(post) else { continue }
+                guard try await !isPresent(post) else { continue }
                 // The post is gone or has a new tuple. This server's index learns of that a moment later.
                 await index.wait { state in
                     let id = post.id.rawValue
@@ -118,7 +118,7 @@ extension PostService {
     }
 
     /// Whether the post's tuple still exists, whatever its content.
-    private func isThere(_ post: Post) async throws -> Bool {
+    private func isPresent(_ post: Post) async throws -> Bool {
         let template = post.limited == nil ? Timeline.everyone.template : LimitedPost.template
         return try await !server.readAll(template, from: post.space, page: Page(only: post.tupleID)).tuples.isEmpty
     }

@@ -84,7 +84,7 @@ extension PostService {
     private func take(
         _ post: Post, as user: SignedInUser, atLeast role: Account.Role, _ steps: [Transaction.Step]
     ) async throws {
-        let deed = PublicDeed.delete(post.id, by: post.user)
+        let deed = LocalAction.delete(post.id, by: post.user)
         guard let found = try await onlyOne(post) else {
             _ = try await database.act(as: user, atLeast: role, steps, telling: deed)
             let taken = try await server.take(post.tupleID, from: post.space)

@@ -16,7 +16,7 @@ extension PostService {
         guard mark != .boost || !isSet || !post.visibility.isClosed else {
             throw BlogError(.notAllowed, "This post is not for everybody, so nobody can boost it.")
         }
-        let (fact, deed): (Fact, PublicDeed?) =
+        let (fact, deed): (Fact, LocalAction?) =
             switch mark {
             case .favourite: (.favourite(by: user.name, post: id.rawValue, author: post.user), .like(id))
             case .boost: (.boost(by: user.name, post: id.rawValue, author: post.user), .boost(id))

@@ -59,7 +59,7 @@ extension PostService {
             try await database.openLimited()
             post.limited = LimitedPost(tuple: TupleID(0), details: draft.details)
         }
-        if post.visibility == .private, !post.isOld {
+        if post.visibility == .private, !post.isBackfilled {
             post.limited?.isShared = index.read { state in
                 // Otherwise anybody in the world could follow the author and read the post.
                 state.federation.isOn && state.requests.approves(user.name)
@@ -80,7 +80,7 @@ extension PostService {
     /// - Throws: `notFound` if the user may not see the post.
     private func answered(_ id: TupleID, by user: SignedInUser) async throws -> Post {
         // Another server may have just written it.
-        await index.wait { $0.isThere(id.rawValue) }
+        await index.wait { $0.isPresent(id.rawValue) }
         // Apps may answer a boost by its own id. The answer belongs to the boosted post.
         let post = index.read { $0.boosts[id.rawValue]?.post }.map(TupleID.init) ?? id
         guard let parent = try await timelines.posts([post], for: user.name).first ?? nil else {
@@ -140,9 +140,9 @@ extension PostService {
             return nil
         }
         var limited = LimitedPost(tuple: TupleID(0), visibility: draft.visibility, details: draft.details)
-        limited.isOld = draft.written != nil
+        limited.isBackfilled = draft.written != nil
         // A name in an imported post may belong to somebody else here.
-        if draft.visibility.isClosed, !limited.isOld {
+        if draft.visibility.isClosed, !limited.isBackfilled {
             // The author of the answered post may read the answer, even if it does not mention them.
             // The same is true for the author of the quoted post.
             let quoted = draft.quoted.flatMap { quoted in index.read { $0.author(ofPost: quoted.post.rawValue) } }

@@ -97,7 +97,7 @@ extension PostService {
         guard let known, quoted.map({ $0.rawValue == known }) ?? true else { throw BlogError.noRecord }
         guard author == user.name else {
             // Whoever may not read the quote must not learn that it exists.
-            guard index.read({ $0.mayKnow(user.name)(quote.rawValue) }) else { throw BlogError.noRecord }
+            guard index.read({ $0.canRead(user.name)(quote.rawValue) }) else { throw BlogError.noRecord }
             throw BlogError(.notAllowed, "Only the author of the quoted post can withdraw it.")
         }
         let fact = Fact.withdrawnQuote(by: user.name, post: quote.rawValue, of: known)
@@ -114,7 +114,7 @@ extension BlogIndex.State {
     /// Says why a user who wants to quote a post does not find it.
     fileprivate func reason(whyNobodyShows id: UInt64, to reader: AccountName) -> BlogError {
         let post = boosts[id]?.post ?? id
-        if let author = author(ofPost: post), isBlocked(author, reader), mayKnow(reader, despiteBlocks: true)(post) {
+        if let author = author(ofPost: post), isBlocked(author, reader), canRead(reader, despiteBlocks: true)(post) {
             return BlogError(.notFound, "You cannot quote @\(author), because one of you blocks the other.")
         }
         return BlogError(.notFound, "The post that you want to quote does not exist.")

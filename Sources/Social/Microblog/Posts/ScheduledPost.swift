@@ -91,9 +91,9 @@ extension ScheduledPost: ChangeableRecord {
 }
 
 extension BlogIndex.State {
-    mutating func schedule(_ later: ScheduledPost, isThere: Bool) {
+    mutating func schedule(_ later: ScheduledPost, isPresent: Bool) {
         let id = later.id.rawValue
-        guard isThere else { return laterPosts.remove(id, at: later.time) }
+        guard isPresent else { return laterPosts.remove(id, at: later.time) }
         guard !later.isHeld else { return }
         // Any program may write any number of such records.
         let count = person(later.by)?.records[.scheduled]?.count ?? 0

@@ -20,7 +20,7 @@ package struct PreviewService: BlogService {
     let database: BlogDatabase
     let pictures: PictureService
     /// Processes one picture at a time.
-    let turns: Turns
+    let turns: ConcurrencyLimit
 
     // MARK: - Making previews
 

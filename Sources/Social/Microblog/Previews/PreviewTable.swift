@@ -31,10 +31,10 @@ struct PreviewTable: Sendable {
     func id(of card: PreviewCard) -> UInt64? { PreviewedLink(card.link[...]).flatMap { cards[$0.digest]?.id } }
 
     /// - Returns: the latest posts that show a new card.
-    mutating func set(_ card: PreviewCard, _ id: UInt64, isThere: Bool) -> [UInt64] {
+    mutating func set(_ card: PreviewCard, _ id: UInt64, isPresent: Bool) -> [UInt64] {
         guard let digest = PreviewedLink(card.link[...])?.digest else { return [] }
         // One transaction replaces a card, and its two events may arrive in either order.
-        guard isThere else {
+        guard isPresent else {
             if cards[digest]?.id == id { cards[digest] = nil }
             return []
         }
@@ -42,7 +42,7 @@ struct PreviewTable: Sendable {
         return card.title.isEmpty ? [] : latest.map(\.post).filter { links[$0] == digest }
     }
 
-    mutating func set(_ choice: PreviewChoice, _ id: UInt64, isThere: Bool) {
-        if isThere { self.choice = (id, choice) } else if self.choice?.id == id { self.choice = nil }
+    mutating func set(_ choice: PreviewChoice, _ id: UInt64, isPresent: Bool) {
+        if isPresent { self.choice = (id, choice) } else if self.choice?.id == id { self.choice = nil }
     }
 }

@@ -79,11 +79,11 @@ extension RelationshipService {
         try await database.set(record, true, as: user)
         // Nothing passes between these people any more, even if the server crashes before all follows have ended.
         let (followed, followers) = index.read { state in
-            func isThere(_ name: AccountName) -> Bool { name.host?.lowercased() == host }
+            func isPresent(_ name: AccountName) -> Bool { name.host?.lowercased() == host }
             let following = Array((state.person(user.name)?.following ?? [:]).keys)
             let followed = following + (state.requests.asked[user.name] ?? [])
             let followers = [state.followers, state.requests.waiting].flatMap { ($0[user.name] ?? [:]).keys }
-            return (followed.filter(isThere).sorted(), followers.filter(isThere).sorted())
+            return (followed.filter(isPresent).sorted(), followers.filter(isPresent).sorted())
         }
         for name in followed { try await unfollow(name, as: user) }
         for name in followers { try await removeFollower(name, as: user) }

@@ -36,7 +36,7 @@ extension BlogIndex.State {
     /// Returns a test whether a post meets all conditions that are not `isExact`.
     /// - query: a query from `resolved`.
     func meets(_ query: PostQuery, for reader: AccountName?) -> (UInt64) -> Bool {
-        let (authors, mayKnow) = (Set(query.authors), mayKnow(reader))
+        let (authors, canRead) = (Set(query.authors), canRead(reader))
         let person = reader.flatMap { numbers[$0] }.map(Int.init)
         let rest = query.parts.filter { part in
             if case .from = part.condition { return part.isExcluded }
@@ -45,20 +45,20 @@ extension BlogIndex.State {
         return { id in
             guard authors.isEmpty || author(ofPost: id).map(authors.contains) ?? false else { return false }
             return rest.allSatisfy { part in
-                meets(part.condition, id, reader, person, mayKnow) != part.isExcluded
+                meets(part.condition, id, reader, person, canRead) != part.isExcluded
             }
         }
     }
 
     private func meets(
         _ condition: PostQuery.Condition, _ id: UInt64, _ reader: AccountName?, _ person: Int?,
-        _ mayKnow: (UInt64) -> Bool
+        _ canRead: (UInt64) -> Bool
     ) -> Bool {
         switch condition {
         case .words, .phrase, .language, .anywhere: return true
         case .from(let name): return author(ofPost: id) == name
         case .to(let name): return isMeant(id, for: name)
-        case .trait: return parent(of: id).map { posts[$0.post] != nil && mayKnow($0.post) } ?? false
+        case .trait: return parent(of: id).map { posts[$0.post] != nil && canRead($0.post) } ?? false
         case .time(let above, let below): return id > above && id < below
         case .topic(let name):
             let key = TopicTable.key(name)

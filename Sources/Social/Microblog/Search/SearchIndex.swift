@@ -258,7 +258,7 @@ package final class SearchIndex: Sendable {
     private func apply(_ batch: EventBatch, from source: SearchSource) async throws {
         try await write { database in
             for event in batch.events {
-                try database.index(event.tuple, from: source, isThere: event.kind.makesVisible)
+                try database.index(event.tuple, from: source, isPresent: event.kind.makesVisible)
             }
             // The position must be in the same transaction as the rows.
             try Self.note(batch.position, of: source, in: database)

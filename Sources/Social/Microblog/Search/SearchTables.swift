@@ -42,14 +42,14 @@ extension SQLiteDatabase {
     }
 
     /// Brings the index up to date with a tuple.
-    /// - isThere: false if the tuple was removed.
-    func index(_ tuple: StoredTuple, from source: SearchSource, isThere: Bool = true) throws(Problem) {
+    /// - isPresent: false if the tuple was removed.
+    func index(_ tuple: StoredTuple, from source: SearchSource, isPresent: Bool = true) throws(Problem) {
         if let table = source.table {
             let post = Post(tuple, in: source.space)
-            if isThere, let post { return try insert(post) }
+            if isPresent, let post { return try insert(post) }
             try run("DELETE FROM \(table) WHERE rowid = ?", .id(post?.id ?? tuple.id))
         } else if let claim = SearchClaim(tuple) {
-            try index(claim, of: source, isThere: isThere)
+            try index(claim, of: source, isPresent: isPresent)
         }
     }
 
@@ -124,9 +124,9 @@ extension SQLiteDatabase {
         return (found?[0] ?? "", found?[1] ?? "", found?[2] == "1")
     }
 
-    private func index(_ claim: SearchClaim, of source: SearchSource, isThere: Bool) throws(Problem) {
+    private func index(_ claim: SearchClaim, of source: SearchSource, isPresent: Bool) throws(Problem) {
         let (post, user) = (Parameter.id(claim.post), Parameter.text(claim.user.text))
-        if isThere, !claim.isBlank {
+        if isPresent, !claim.isBlank {
             try run(
                 "INSERT OR REPLACE INTO claims (post, user, kind, tuple, words, traits) VALUES (?, ?, ?, ?, ?, ?)",
                 post, user, .int(source.rawValue), .id(claim.id), .text(claim.words), .text(claim.traits))
@@ -143,7 +143,7 @@ extension SQLiteDatabase {
             var new = old
             if table == "posts" { new.beside = claims.words }
             new.claimed = claims.traits
-            if source == .quotes, isThere, let end = new.message.unicodeScalars.firstIndex(of: SearchWords.endSign) {
+            if source == .quotes, isPresent, let end = new.message.unicodeScalars.firstIndex(of: SearchWords.endSign) {
                 new.message = String(new.message[..<end])
             }
             if new != old { try write(new, of: claim.post, to: table) }

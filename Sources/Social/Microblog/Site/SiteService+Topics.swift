@@ -42,14 +42,14 @@ extension SiteService {
                 .tuples
                 .compactMap { $0.tuple.fields[2].name }
         }
-        func isThere(_ kind: String) async throws -> Bool {
+        func isPresent(_ kind: String) async throws -> Bool {
             try await server.read(
                 Template.strings(kind, topic), from: BlogSpaces.topics, timeout: .none, consistency: .linearizable
             ).tuple != nil
         }
         var rights = TopicRights()
-        rights.isRestricted = try await isThere(TopicRight.restricted)
-        rights.isPrivate = try await isThere(TopicRight.isPrivate)
+        rights.isRestricted = try await isPresent(TopicRight.restricted)
+        rights.isPrivate = try await isPresent(TopicRight.isPrivate)
         rights.posters = try await names(TopicRight.poster)
         rights.readers = try await names(TopicRight.reader)
         return rights

@@ -48,10 +48,10 @@ struct ConversationMark: Equatable, Sendable {
 }
 
 extension BlogIndex.State {
-    mutating func list(direct post: UInt64, for names: [AccountName], isThere: Bool) {
+    mutating func list(direct post: UInt64, for names: [AccountName], isPresent: Bool) {
         for name in Set(names) {
             let person = number(of: name)
-            if isThere { people[person].directs.insert(post) } else { people[person].directs.remove(post) }
+            if isPresent { people[person].directs.insert(post) } else { people[person].directs.remove(post) }
         }
         knownConversations.forget(names)
     }

@@ -10,8 +10,8 @@ extension TimelineService {
         var (ids, position) = try await newestPosts(consistency)
         // A busy server learns of posts late. Look again each time: a post that still exists will come, but a deleted one never will.
         for _ in 0..<10 {
-            let isThere = await index.wait { state in ids.allSatisfy { state.posts[$0] != nil } }
-            if isThere || !index.isReady || Task.isCancelled { break }
+            let isPresent = await index.wait { state in ids.allSatisfy { state.posts[$0] != nil } }
+            if isPresent || !index.isReady || Task.isCancelled { break }
             (ids, position) = try await newestPosts(.local)
         }
         return position
@@ -266,8 +266,8 @@ extension TimelineService {
             return found?.flatMap { Post($0, in: space) }
         }
         return index.read { state in
-            let isThere = state.isThere(for: reader)
-            return posts.map { post in post.flatMap { isThere($0) ? $0 : nil } }
+            let isPresent = state.isPresent(for: reader)
+            return posts.map { post in post.flatMap { isPresent($0) ? $0 : nil } }
         }
     }
 }

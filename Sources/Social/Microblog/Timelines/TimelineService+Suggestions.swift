@@ -111,9 +111,9 @@ extension BlogIndex.State {
     /// The authors of the newest posts that the reader may know of, without duplicates.
     fileprivate func lastToPost(for reader: AccountName?) -> [AccountName] {
         var (names, known, rest) = ([AccountName](), Set<AccountName>(), Self.lookedAt)
-        let mayKnow = mayKnow(reader)
+        let canRead = canRead(reader)
         everything.forEach(newestFirst: true) { id in
-            if mayKnow(id), let author = author(ofPost: id), known.insert(author).inserted { names.append(author) }
+            if canRead(id), let author = author(ofPost: id), known.insert(author).inserted { names.append(author) }
             rest -= 1
             return rest > 0
         }

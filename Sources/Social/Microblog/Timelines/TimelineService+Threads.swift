@@ -54,7 +54,7 @@ extension TimelineService {
             }
             return (
                 ancestors.suffix(limits.above).filter(isListed),
-                ancestors.dropLast(limits.above).first { state.isThere($0) && isListed($0) },
+                ancestors.dropLast(limits.above).first { state.isPresent($0) && isListed($0) },
                 answers, max(state.newestAnswer(for: reader) ?? 0, answers.ids.last ?? 0, id.rawValue)
             )
         }

@@ -5,11 +5,11 @@ final class VipsImage {
     private let image: OpaquePointer
 
     /// Whether libvips is installed. It is loaded when this is first asked.
-    static let isThere = starling_vips_start() == 1
+    static let isPresent = starling_vips_start() == 1
 
     /// The formats that can be read. The sandbox does not allow to look for more decoders later.
     static let formats = PictureFormat.allCases.filter { format in
-        guard isThere else { return false }
+        guard isPresent else { return false }
         return switch format {
         case .heic: starling_vips_reads(Int32(starling_codec_hevc)) == 1
         case .avif: starling_vips_reads(Int32(starling_codec_av1)) == 1

@@ -11,7 +11,7 @@ public enum PictureCommand {
     /// Writes the formats that can be read, whether libvips is installed, and the sandbox, with a line for each.
     public static func writeAbilities() -> Never {
         limit()
-        let hasVips = VipsImage.isThere
+        let hasVips = VipsImage.isPresent
         let formats = PictureReader.formats(withVips: hasVips)
         end(PictureAbilities(formats: Set(formats), hasSizes: hasVips, sandbox: .enter()).message)
     }
@@ -20,7 +20,7 @@ public enum PictureCommand {
     public static func run(_ request: PictureRequest) -> Never {
         limit()
         // Ask for the formats now, because this loads the libraries of the decoders.
-        let hasVips = VipsImage.isThere
+        let hasVips = VipsImage.isPresent
         if hasVips { _ = VipsImage.formats }
         let bytes = input()
         _ = PictureSandbox.enter()

@@ -342,8 +342,8 @@ package final class SimulatedClient {
     /// Cancels all attempts, unless an earlier cancellation is still under way. Otherwise the load would grow with the square of the time without an
     /// answer, and a slow cluster would never catch up.
     private func cancel(_ operation: ClientOperation, in cluster: SimulatedCluster) {
-        let isUnderWay = operations.contains { $0.cancelled.map(operation.usedSequences.contains) ?? false }
-        guard state == .open, !isUnderWay else { return }
+        let isInFlight = operations.contains { $0.cancelled.map(operation.usedSequences.contains) ?? false }
+        guard state == .open, !isInFlight else { return }
         for sequence in operation.usedSequences { submit(.command(.cancel(sequence: sequence)), in: cluster) }
     }
 

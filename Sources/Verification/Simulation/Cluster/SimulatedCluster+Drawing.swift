@@ -59,11 +59,11 @@ extension SimulatedCluster {
         }
         settings.raft.maximumUncommittedBytes = random.pick([2 << 10, 64 << 20]) ?? 64 << 20
         settings.raft.mutations = options.mutations
-        settings.patienceMilliseconds = random.pick([500, 1_500, 4_000]) ?? 1_500
+        settings.answerTimeoutMilliseconds = random.pick([500, 1_500, 4_000]) ?? 1_500
         if faults.contains(.distance) {
             // A command under an idempotency key is a new one for each attempt, so each must be committed within the patience. This takes four ways
             // of up to 330 ms: to the leader and back, and from there to a majority and back.
-            settings.patienceMilliseconds = max(2_000, settings.patienceMilliseconds)
+            settings.answerTimeoutMilliseconds = max(2_000, settings.answerTimeoutMilliseconds)
         }
         settings.resendMilliseconds = random.pick([60, 250, 1_000]) ?? 250
         settings.batchBytes = random.pick([64, 512 << 10]) ?? 512 << 10
@@ -83,9 +83,9 @@ extension SimulatedCluster {
             settings.trailingEntries = trailing
         }
         settings.snapshotChunkBytes = chunk
-        settings.snapshotPatienceMilliseconds = faults.contains(.distance) ? 3_000 : 1_000
+        settings.snapshotTimeoutMilliseconds = faults.contains(.distance) ? 3_000 : 1_000
         settings.subscriptionHeartbeatMilliseconds = 300
-        settings.clusterPatienceMilliseconds = random.pick([500, 2_000, 10_000]) ?? 2_000
+        settings.clusterTimeoutMilliseconds = random.pick([500, 2_000, 10_000]) ?? 2_000
         settings.voteRepairMilliseconds = 1_000
         settings.mutations = options.replicaMutations
         if faults.contains(.overload) { widenForSteadyLoad(&settings) }
@@ -97,11 +97,11 @@ extension SimulatedCluster {
         let usual = ReplicaSettings()
         settings.raft.maximumInflightRequests = max(8, settings.raft.maximumInflightRequests)
         settings.raft.catchUpBytesPerSecond = usual.raft.catchUpBytesPerSecond
-        settings.patienceMilliseconds = max(1_500, settings.patienceMilliseconds)
+        settings.answerTimeoutMilliseconds = max(1_500, settings.answerTimeoutMilliseconds)
         settings.maximumBatchBytes = usual.maximumBatchBytes
         settings.snapshotChunkBytes = max(4 << 10, settings.snapshotChunkBytes)
         settings.snapshotEntries = max(40, settings.snapshotEntries)
-        settings.snapshotPatienceMilliseconds = usual.snapshotPatienceMilliseconds
+        settings.snapshotTimeoutMilliseconds = usual.snapshotTimeoutMilliseconds
     }
 
     private static func drawTimeouts(_ raft: inout Settings, _ faults: Faults, _ random: inout SeededRandom) {

@@ -195,7 +195,7 @@ extension SimulatedCluster {
             plan(.longReadsDone(server: server.number, life: server.life, reads), after: diskDelay(server) * 2)
         case .takeSnapshot:
             guard let snapshot = effects.snapshotToTake else { return }
-            process.snapshotUnderWay = snapshot
+            process.snapshotInFlight = snapshot
             plan(.snapshotWritten(server: server.number, life: server.life), after: diskDelay(server) * 4)
         case .loadSnapshot:
             guard let metadata = effects.snapshotToLoad else { return }

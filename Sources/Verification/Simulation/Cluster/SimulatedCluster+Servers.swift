@@ -158,7 +158,7 @@ extension SimulatedCluster {
             default: try? process.log.append(process.writing.map(\.write))
             }
         }
-        if let snapshot = process.snapshotUnderWay, server.random.chance(percent: 50) {
+        if let snapshot = process.snapshotInFlight, server.random.chance(percent: 50) {
             if server.random.chance(percent: 50) {
                 server.files.failWrite(after: server.random.below(4))
             } else {

@@ -115,8 +115,8 @@ extension SimulatedCluster {
     }
 
     func writeSnapshot(_ server: SimulatedServer) {
-        guard let process = server.process, let snapshot = process.snapshotUnderWay else { return }
-        process.snapshotUnderWay = nil
+        guard let process = server.process, let snapshot = process.snapshotInFlight else { return }
+        process.snapshotInFlight = nil
         do throws(SnapshotError) {
             try write(snapshot, to: process.store)
             statistics.snapshotsTaken += 1

@@ -165,7 +165,7 @@ final class ServerProcess {
     var subscriptions: [(token: RequestToken, subscription: ClientSubscription)] = []
     private var nextToken: UInt64 = 1
 
-    var snapshotUnderWay: ReplicaEffects.SnapshotToTake?
+    var snapshotInFlight: ReplicaEffects.SnapshotToTake?
     var keepFrom: LogIndex = .zero
     var receiver: SnapshotReceiver<SimulatedFileSystem>?
 

@@ -29,7 +29,7 @@ extension KnownMutation {
             "configurationInForceWhenCommitted", "removedLeadsOn", "compactionLosesMembers", "nonVoterCountsItself",
             "removedCampaigns",
         ],
-        "Engine/RaftTests/PatienceTests.swift": [
+        "Engine/RaftTests/TimeoutFloorTests.swift": [
             "pauseIsSilence"
         ],
         "Engine/RaftTests/ReadScenarioTests.swift": [

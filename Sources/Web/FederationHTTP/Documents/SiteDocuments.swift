@@ -108,7 +108,7 @@ struct SiteDocuments: Sendable {
     // MARK: - Acts
 
     /// - Returns: nil if there is nothing to send any more. For example, the post was deleted, or its author closed it.
-    func activity(for act: OutgoingAct) async throws -> OutgoingActivity? {
+    func activity(for act: OutboxEntry) async throws -> OutgoingActivity? {
         switch act.action {
         case .post, .edit:
             // Programs may write acts about posts of others.
@@ -141,7 +141,7 @@ struct SiteDocuments: Sendable {
     }
 
     /// A like or boost, or its end.
-    private func mark(_ act: OutgoingAct) async throws -> OutgoingActivity? {
+    private func mark(_ act: OutboxEntry) async throws -> OutgoingActivity? {
         let uri = try await federation.uri(of: TupleID(act.post), at: site) ?? site.post(act.post)
         guard let post = federation.post(uri: uri) else {
             // The post is gone, but others still show the boost. They know it by its own id.
@@ -155,7 +155,7 @@ struct SiteDocuments: Sendable {
     }
 
     private func activity(
-        _ act: OutgoingAct, _ object: OutgoingActivity.Object, to person: String?
+        _ act: OutboxEntry, _ object: OutgoingActivity.Object, to person: String?
     ) -> OutgoingActivity {
         var activity = OutgoingActivity(act, object)
         activity.people = [person].compactMap { $0 }

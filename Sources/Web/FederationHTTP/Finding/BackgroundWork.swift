@@ -55,14 +55,14 @@ extension Task where Failure == Never {
     /// Waits for the task, and lets it go on if it takes longer.
     /// - patience: nil to wait until the task ends.
     /// - Returns: nil if there is no result in time, or if the caller was cancelled.
-    func value(within patience: Duration? = nil) async -> Success? {
+    func value(within timeout: Duration? = nil) async -> Success? {
         let (results, source) = AsyncStream.makeStream(of: Success.self)
         Task<Void, Never> {
             source.yield(await value)
             source.finish()
         }
-        let alarm = patience.map { patience in
-            Task<Void, Never> { if (try? await Task<Never, Never>.sleep(for: patience)) != nil { source.finish() } }
+        let alarm = timeout.map { timeout in
+            Task<Void, Never> { if (try? await Task<Never, Never>.sleep(for: timeout)) != nil { source.finish() } }
         }
         defer { alarm?.cancel() }
         for await result in results { return result }

@@ -40,14 +40,14 @@ final class PictureFiles: Sendable {
     /// The picture from this URL; nil if there is no copy. This reads the disk.
     func picture(from url: String) -> [UInt8]? {
         let name = Self.name(of: url)
-        let isThere = state.withLock { state in
+        let isPresent = state.withLock { state in
             readDirectory(&state)
             guard let file = state.files[name] else { return false }
             state.uses += 1
             state.files[name] = (file.bytes, state.uses)
             return true
         }
-        return isThere ? FileManager.default.contents(atPath: path(name)).map(Array.init) : nil
+        return isPresent ? FileManager.default.contents(atPath: path(name)).map(Array.init) : nil
     }
 
     /// Keeps a copy if there is room on the disk.

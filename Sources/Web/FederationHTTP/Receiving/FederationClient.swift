@@ -158,7 +158,7 @@ final class FederationClient: Sendable {
     /// Does all fetches of a search for a person.
     /// - isGone: whether the person's server says that the person is gone for ever.
     func find(
-        _ search: PersonSearch, at site: SiteAddress
+        _ search: ActorResolver, at site: SiteAddress
     ) async -> (person: RemotePerson?, isGone: Bool, isSilent: Bool) {
         var search = search
         var step = search.begin()

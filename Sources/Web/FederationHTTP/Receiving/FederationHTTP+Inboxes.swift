@@ -45,7 +45,7 @@ extension FederationHTTP {
         // Fetch nothing for a server that has sent too much.
         try checkLimits(of: host, request)
         let date = context.request.headers[.date].flatMap(Timestamp.seconds(http:))
-        var reception = Reception(request, at: site, date: date, now: microblog.clock.now)
+        var reception = InboxRequest(request, at: site, date: date, now: microblog.clock.now)
         var step = reception.begin(microblog.federation)
         if reception.isUncertain {
             guard (try? await microblog.federation.catchUp()) != nil else { throw Self.later }
@@ -60,7 +60,7 @@ extension FederationHTTP {
             return await finish(check(reception, step, at: site), at: site)
         }
         // The sender repeats an activity that cannot be checked in time.
-        guard let result = await work.value(within: .milliseconds(FederationLimits.patience)) else {
+        guard let result = await work.value(within: .milliseconds(FederationLimits.timeout)) else {
             throw Self.silence
         }
         return try Self.reply(result.get())
@@ -83,7 +83,9 @@ extension FederationHTTP {
 
     /// Fetches what the check of an activity needs.
     /// - step: the first fetch.
-    private func check(_ reception: Reception, _ step: Reception.Step, at site: SiteAddress) async -> Reception.Step {
+    private func check(_ reception: InboxRequest, _ step: InboxRequest.Step, at site: SiteAddress) async
+        -> InboxRequest.Step
+    {
         await withDeadline(Self.longestCheck) { [self] in
             var (reception, step) = (reception, step)
             while case .fetch(let fetch) = step {
@@ -96,7 +98,7 @@ extension FederationHTTP {
     }
 
     /// - Returns: the status of the answer.
-    private func finish(_ step: Reception.Step, at site: SiteAddress) async -> Result<Int, APIError> {
+    private func finish(_ step: InboxRequest.Step, at site: SiteAddress) async -> Result<Int, APIError> {
         switch step {
         case .answer(let status): return .success(status)
         case .fetch: return .failure(Self.later)
@@ -115,7 +117,7 @@ extension FederationHTTP {
     }
 
     /// Servers that nobody here knows could otherwise fill the cluster with their posts. But many people of one may follow at once.
-    private func limit(of act: RemoteAct) -> RequestLimits.Kind {
+    private func limit(of act: VerifiedActivity) -> RequestLimits.Kind {
         if case .follow = act.deed { return .activity }
         return microblog.federation.isLinked(host: act.person.host) ? .activity : .strangeActivity
     }
@@ -174,12 +176,12 @@ extension SignedRequest {
 /// Runs work that ends soon after its task is cancelled.
 /// - Returns: nil if the work did not end in time.
 func withDeadline<Result: Sendable>(
-    _ patience: Duration, _ work: @escaping @Sendable () async -> Result
+    _ timeout: Duration, _ work: @escaping @Sendable () async -> Result
 ) async -> Result? {
     await withTaskGroup(of: Result?.self) { group in
         group.addTask { await work() }
         group.addTask {
-            try? await Task.sleep(for: patience)
+            try? await Task.sleep(for: timeout)
             return nil
         }
         defer { group.cancelAll() }

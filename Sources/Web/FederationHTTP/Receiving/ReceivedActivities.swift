@@ -13,7 +13,7 @@ actor ReceivedActivities {
     init(_ federation: FederationService) { self.federation = federation }
 
     /// Goes on to the end, even if the other server hangs up.
-    func apply(_ act: RemoteAct) async -> FederationService.Outcome {
+    func apply(_ act: VerifiedActivity) async -> FederationService.Outcome {
         if let known = tasks[act.digest] { return await known.value }
         let task = Task { [federation] in await federation.apply(act) }
         tasks[act.digest] = task

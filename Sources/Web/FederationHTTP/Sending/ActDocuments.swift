@@ -8,7 +8,7 @@ actor ActDocuments {
     /// Posts may be edited or closed, so a later try gets a new document.
     private static let memory = Duration.seconds(10)
     /// How old a post may become while its server looks for unknown people whom it mentions, in milliseconds.
-    private static let patience: UInt64 = 3_000
+    private static let timeout: UInt64 = 3_000
 
     private let documents: SiteDocuments
     private var made: [UInt64: (document: Task<[UInt8]?, any Error>, end: ContinuousClock.Instant)] = [:]
@@ -16,7 +16,7 @@ actor ActDocuments {
     init(_ documents: SiteDocuments) { self.documents = documents }
 
     /// - Returns: nil if there is nothing to send any more.
-    func document(of act: OutgoingAct) async throws -> [UInt8]? {
+    func document(of act: OutboxEntry) async throws -> [UInt8]? {
         let now = ContinuousClock.now
         made = made.filter { $0.value.end > now }
         if let known = made[act.id] { return try await known.document.value }
@@ -32,9 +32,9 @@ actor ActDocuments {
     }
 
     /// Other servers accept a post once. If the document lacked somebody there, they would never learn of the mention.
-    private func waitForMentions(in act: OutgoingAct) async throws {
+    private func waitForMentions(in act: OutboxEntry) async throws {
         let (federation, post) = (documents.microblog.federation, TupleID(act.object))
-        let end = TupleID(act.id).milliseconds + Self.patience
+        let end = TupleID(act.id).milliseconds + Self.timeout
         guard [.post, .edit].contains(act.action), act.to.isEmpty, documents.microblog.clock.now < end,
             // This also waits until the index knows whom the post mentions.
             try await federation.publicPost(post, isSent: true) != nil

@@ -8,7 +8,7 @@ final class DeliveryEvents: Sendable {
         case news(OutgoingNews)
         /// This server was too busy to read all news.
         case newsEnded
-        case finished(Courier.Errand, Courier.Outcome)
+        case finished(DeliveryScheduler.DeliveryTask, DeliveryScheduler.Outcome)
         /// - isOurs: whether this server still has the claim; nil if the cluster did not answer.
         case recorded(isOurs: Bool?)
         /// This server stops.

@@ -25,7 +25,7 @@ final class DeliveryRound: Sendable {
     private static let renewal = Duration.seconds(3)
     static let lease = Duration.milliseconds(FederationLimits.senderMilliseconds)
     /// The time after a record from which this server must not send. Soon after that, another server may have the claim.
-    private static let patience = lease / 5 * 4
+    private static let timeout = lease / 5 * 4
     /// The next try must be further away than this, in milliseconds, before this server gives the work up.
     private static let near: UInt64 = 30_000
     /// How long nothing may happen before that. Further posts may follow, and the news of a server that is back may come a moment later.
@@ -36,14 +36,14 @@ final class DeliveryRound: Sendable {
     private let claim: Claim
     /// When the claim was taken or extended last.
     private let claimed: ContinuousClock.Instant
-    private let runner: ErrandRunner
+    private let runner: DeliveryWorker
     /// Learns of each new act, the oldest first.
-    private let hear: @Sendable (OutgoingAct) -> Void
+    private let hear: @Sendable (OutboxEntry) -> Void
     private let events = DeliveryEvents()
 
     init(
-        _ microblog: Microblog, _ claim: Claim, since claimed: ContinuousClock.Instant, _ runner: ErrandRunner,
-        hear: @escaping @Sendable (OutgoingAct) -> Void
+        _ microblog: Microblog, _ claim: Claim, since claimed: ContinuousClock.Instant, _ runner: DeliveryWorker,
+        hear: @escaping @Sendable (OutboxEntry) -> Void
     ) {
         (federation, clock) = (microblog.federation, microblog.clock)
         (self.claim, self.claimed) = (claim, claimed)
@@ -71,7 +71,7 @@ final class DeliveryRound: Sendable {
             guard (try? await claim.renew(for: Self.lease)) == true else { return .lost }
         }
         for act in known.acts.sorted(by: { $0.id < $1.id }) { hear(act) }
-        var state = State(courier: Courier(known.acts, known.hosts, known.late), confirmed: confirmed)
+        var state = State(scheduler: DeliveryScheduler(known.acts, known.hosts, known.late), confirmed: confirmed)
         return await withDiscardingTaskGroup { group in
             group.addTask { [events] in
                 for await news in known.news { events.add(.news(news)) }
@@ -82,9 +82,9 @@ final class DeliveryRound: Sendable {
             }
             defer { group.cancelAll() }
             while true {
-                for errand in begin(&state) {
+                for task in begin(&state) {
                     group.addTask { [events, runner] in
-                        events.add(.finished(errand, await runner.run(errand)))
+                        events.add(.finished(task, await runner.run(task)))
                     }
                 }
                 if let steps = record(&state) {
@@ -104,12 +104,12 @@ final class DeliveryRound: Sendable {
     // MARK: - Steps
 
     private struct State {
-        var courier: Courier
+        var scheduler: DeliveryScheduler
         /// Errands that have begun and have no result yet.
-        var underWay = 0
+        var inFlight = 0
         /// Errands that the courier wants, but that have not begun. A deletion may go to 50,000 servers. Those that answer quickly need not wait for
         /// silent ones.
-        var waiting: (prompt: [Courier.Errand], others: [Courier.Errand]) = ([], [])
+        var waiting: (prompt: [DeliveryScheduler.DeliveryTask], others: [DeliveryScheduler.DeliveryTask]) = ([], [])
         /// When the write began that is under way.
         var writing: ContinuousClock.Instant?
         /// When the last successful write began. Each write extends the claim.
@@ -126,34 +126,34 @@ final class DeliveryRound: Sendable {
         var reach = SilentHosts()
     }
 
-    private func begin(_ state: inout State) -> [Courier.Errand] {
+    private func begin(_ state: inout State) -> [DeliveryScheduler.DeliveryTask] {
         guard state.ending == nil, !state.isUnrecorded else { return [] }
-        for errand in state.courier.begin(at: clock.now, federation) {
-            if runner.turns.isPrompt(errand.host) {
-                state.waiting.prompt.append(errand)
+        for task in state.scheduler.begin(at: clock.now, federation) {
+            if runner.turns.isPrompt(task.host) {
+                state.waiting.prompt.append(task)
             } else {
-                state.waiting.others.append(errand)
+                state.waiting.others.append(task)
             }
         }
-        var room = max(0, DeliveryLimits.errands - state.underWay)
-        func take(_ waiting: inout [Courier.Errand]) -> [Courier.Errand] {
+        var room = max(0, DeliveryLimits.tasks - state.inFlight)
+        func take(_ waiting: inout [DeliveryScheduler.DeliveryTask]) -> [DeliveryScheduler.DeliveryTask] {
             let taken = Array(waiting.suffix(room))
             waiting.removeLast(taken.count)
             room -= taken.count
             return taken
         }
-        let errands = take(&state.waiting.prompt) + take(&state.waiting.others)
-        state.underWay += errands.count
-        return errands
+        let tasks = take(&state.waiting.prompt) + take(&state.waiting.others)
+        state.inFlight += tasks.count
+        return tasks
     }
 
     /// - Returns: the steps of a write that must begin now, or nil.
     private func record(_ state: inout State) -> [Transaction.Step]? {
         let now = ContinuousClock.now
         guard state.writing == nil, now >= state.pause else { return nil }
-        let steps = state.courier.record(at: clock.now)
+        let steps = state.scheduler.record(at: clock.now)
         guard !steps.isEmpty || now - state.confirmed >= Self.renewal else {
-            state.courier.recorded(true)
+            state.scheduler.recorded(true)
             return nil
         }
         state.writing = now
@@ -163,10 +163,10 @@ final class DeliveryRound: Sendable {
     /// - Returns: nil if the work goes on.
     private func end(_ state: inout State) async -> End? {
         let now = ContinuousClock.now
-        if now - state.confirmed >= Self.patience { return .lost }
+        if now - state.confirmed >= Self.timeout { return .lost }
         guard state.writing == nil, now >= state.pause else { return nil }
         if let (reason, since) = state.ending {
-            guard state.underWay == 0 || now - since >= DeliveryLimits.grace else { return nil }
+            guard state.inFlight == 0 || now - since >= DeliveryLimits.grace else { return nil }
             if reason == .stopped { try? await claim.release() }
             return reason
         }
@@ -174,12 +174,12 @@ final class DeliveryRound: Sendable {
             try? await claim.release()
             return .unreachable
         }
-        guard state.underWay == 0, now - state.latest >= Self.quiet,
-            state.courier.nextTime(federation).map({ $0 > clock.now + Self.near }) ?? true
+        guard state.inFlight == 0, now - state.latest >= Self.quiet,
+            state.scheduler.nextTime(federation).map({ $0 > clock.now + Self.near }) ?? true
         else {
             return nil
         }
-        guard (try? await federation.record(state.courier.settle(federation), under: claim)) == true else {
+        guard (try? await federation.record(state.scheduler.settle(federation), under: claim)) == true else {
             return .lost
         }
         try? await claim.release()
@@ -190,18 +190,18 @@ final class DeliveryRound: Sendable {
         if case .recorded = event {} else { state.latest = .now }
         switch event {
         case .news(.written(let act)):
-            state.courier.add(act)
+            state.scheduler.add(act)
             hear(act)
-        case .news(.removed(let act)): state.courier.remove(act)
-        case .news(.heard(let host)): state.courier.hear(from: host)
+        case .news(.removed(let act)): state.scheduler.remove(act)
+        case .news(.heard(let host)): state.scheduler.hear(from: host)
         case .newsEnded: state.ending = state.ending ?? (.behind, .now)
-        case .finished(let errand, let outcome):
-            state.underWay -= 1
-            state.reach.note(errand.host, outcome, at: .now)
-            state.courier.finish(errand, outcome, at: clock.now)
+        case .finished(let task, let outcome):
+            state.inFlight -= 1
+            state.reach.note(task.host, outcome, at: .now)
+            state.scheduler.finish(task, outcome, at: clock.now)
         case .recorded(let isOurs):
             if isOurs == false { return .lost }
-            state.courier.recorded(isOurs == true)
+            state.scheduler.recorded(isOurs == true)
             if isOurs == true, let began = state.writing {
                 state.confirmed = began
                 state.pauses.reset()
@@ -219,12 +219,12 @@ final class DeliveryRound: Sendable {
 struct SilentHosts: Sendable {
     /// So many sites without an answer in between are no coincidence.
     private static let sites = 3
-    private static let patience = Duration.seconds(60)
+    private static let timeout = Duration.seconds(60)
 
     private var silent: Set<String> = []
     private var since: ContinuousClock.Instant?
 
-    mutating func note(_ host: String, _ outcome: Courier.Outcome, at now: ContinuousClock.Instant) {
+    mutating func note(_ host: String, _ outcome: DeliveryScheduler.Outcome, at now: ContinuousClock.Instant) {
         switch outcome {
         case .answered: self = SilentHosts()
         case .silence:
@@ -235,6 +235,6 @@ struct SilentHosts: Sendable {
     }
 
     func isCutOff(at now: ContinuousClock.Instant) -> Bool {
-        silent.count >= Self.sites && since.map { now - $0 >= Self.patience } ?? false
+        silent.count >= Self.sites && since.map { now - $0 >= Self.timeout } ?? false
     }
 }

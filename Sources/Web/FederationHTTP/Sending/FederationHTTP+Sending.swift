@@ -6,7 +6,7 @@ import TupleSpace
 /// Sends acts to other servers. All servers wait for acts, and one sends them for the whole cluster.
 extension FederationHTTP {
     /// How long a server watches another one that sends, before it waits for the next act.
-    private static let patience = Duration.seconds(60)
+    private static let timeout = Duration.seconds(60)
     /// The pause of a server that no other site answers.
     private static let cutOffPause = Duration.seconds(300)
     /// The servers share out the work by the hour. So a server whose requests fail is not always the first.
@@ -49,7 +49,7 @@ extension FederationHTTP {
         let (federation, claim) = (microblog.federation, microblog.federation.claimToSend)
         var isCutOff = false
         let servers = await turn(microblog.clock.now / Self.hour)
-        await claim.whenFree(after: servers, every: times.turn, within: Self.patience) {
+        await claim.whenFree(after: servers, every: times.turn, within: Self.timeout) {
             do {
                 guard try await federation.hasWork(at: microblog.clock.now) else { return true }
                 let now = ContinuousClock.now
@@ -69,7 +69,7 @@ extension FederationHTTP {
         at site: SiteAddress, _ claim: Claim, since claimed: ContinuousClock.Instant, _ mentions: MentionSearch
     ) async -> DeliveryRound.End {
         let documents = ActDocuments(SiteDocuments(microblog: microblog, site: site))
-        let runner = ErrandRunner(
+        let runner = DeliveryWorker(
             microblog: microblog, site: site, http: inboxes, client: client, turns: deliveryTurns, documents: documents,
             refusals: refusals)
         var (claimed, pauses) = (claimed, BackOff())

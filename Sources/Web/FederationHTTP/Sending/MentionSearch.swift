@@ -17,7 +17,7 @@ final class MentionSearch: Sendable {
     private static let pauses: [Duration] = [.zero, .seconds(60), .seconds(600)]
 
     private struct Post: Sendable {
-        var act: OutgoingAct
+        var act: OutboxEntry
         var site: SiteAddress
     }
 
@@ -29,7 +29,7 @@ final class MentionSearch: Sendable {
     private let source: AsyncStream<Post>.Continuation
     /// The newest act that this server has looked at.
     private let newest: Mutex<UInt64>
-    private let underWay = Mutex(0)
+    private let inFlight = Mutex(0)
 
     init(microblog: Microblog, client: FederationClient, limits: RequestLimits) {
         (self.microblog, self.client, self.limits) = (microblog, client, limits)
@@ -39,7 +39,7 @@ final class MentionSearch: Sendable {
     }
 
     /// Looks for the people whom a post mentions, unless this server has already looked at this act or a newer one.
-    func look(for act: OutgoingAct, at site: SiteAddress) {
+    func look(for act: OutboxEntry, at site: SiteAddress) {
         let isNew = newest.withLock { newest in
             guard act.id > newest else { return false }
             newest = act.id
@@ -54,7 +54,7 @@ final class MentionSearch: Sendable {
         await withDiscardingTaskGroup { group in
             for await post in waiting {
                 let names = unknownPeople(in: post)
-                let isFull = underWay.withLock { count in
+                let isFull = inFlight.withLock { count in
                     guard count < Self.posts else { return true }
                     count += 1
                     return false
@@ -63,7 +63,7 @@ final class MentionSearch: Sendable {
                 if isFull { continue }
                 group.addTask {
                     await self.find(names, for: post)
-                    self.underWay.withLock { $0 -= 1 }
+                    self.inFlight.withLock { $0 -= 1 }
                 }
             }
             group.cancelAll()
@@ -83,7 +83,7 @@ final class MentionSearch: Sendable {
             var silent: [AccountName] = []
             for name in names {
                 let result = await turns.run(name.host.map { String($0) } ?? "") { [self] in
-                    let search = PersonSearch(name: name.text, now: microblog.clock.now)
+                    let search = ActorResolver(name: name.text, now: microblog.clock.now)
                     let result = await client.find(search, at: post.site)
                     return (result, !result.isSilent)
                 }

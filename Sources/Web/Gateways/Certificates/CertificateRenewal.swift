@@ -37,7 +37,7 @@ package struct CertificateRenewal {
     /// The age from which a certificate is replaced if a removed server has its key. Several removals within a day cause one order.
     private static let exposedAge: TimeInterval = 86_400
     /// A server without a copy of the shared certificate waits for this time. Any other server can make the copy.
-    private static let patience = Duration.seconds(30)
+    private static let timeout = Duration.seconds(30)
 
     /// The file with the certificate and its key.
     package static func certificateFile(in directory: String) -> String { "\(directory)/web-certificate.pem" }
@@ -94,7 +94,7 @@ package struct CertificateRenewal {
         } else if let shared, shared.isSealed(byOneOf: members) {
             let since = excludedSince ?? .now
             excludedSince = since
-            guard since + Self.patience < .now else { return }
+            guard since + Self.timeout < .now else { return }
         }
         let now = Date(timeIntervalSince1970: Double(microblog.clock.now) / 1_000)
         if let own, own.notValidAfter > now, Self.isNewer(own, than: received) || shared?.isFor(all: members) == false {

@@ -19,7 +19,7 @@ struct LinkedPages: Sendable {
     private static let pictureBytes = 8 << 20
     private static let redirects = 5
     /// For a page or a picture, with all redirects.
-    private static let patience = Duration.seconds(12)
+    private static let timeout = Duration.seconds(12)
 
     private let pages: OutgoingHTTP
     private let pictures: OutgoingHTTP
@@ -62,7 +62,7 @@ struct LinkedPages: Sendable {
     private func get(
         _ url: OutgoingURL, _ types: String, from http: OutgoingHTTP
     ) async throws(OutgoingFailure) -> (reply: OutgoingReply, url: OutgoingURL) {
-        try await http.get(url, redirects: Self.redirects, within: Self.patience) { _ in
+        try await http.get(url, redirects: Self.redirects, within: Self.timeout) { _ in
             [(name: "Accept", value: types), (name: "Accept-Encoding", value: "gzip")]
         }
     }

@@ -28,7 +28,7 @@ struct TCPCounts: Equatable {
 /// Replies that a connection's socket has taken, and that the client's machine may not have acknowledged yet.
 struct SentReplies<Reply> {
     /// If nothing new is acknowledged for this long, the replies are lost.
-    var patience = TimeAmount.seconds(30)
+    var timeout = TimeAmount.seconds(30)
     private var replies: [(end: UInt64, reply: Reply)] = []
     private var acknowledged: UInt64 = 0
     private var progressed = NIODeadline.uptimeNanoseconds(0)
@@ -49,7 +49,7 @@ struct SentReplies<Reply> {
         return replies.prefix(count).map(\.reply)
     }
 
-    func areLost(at now: NIODeadline) -> Bool { !replies.isEmpty && now - progressed >= patience }
+    func areLost(at now: NIODeadline) -> Bool { !replies.isEmpty && now - progressed >= timeout }
 
     mutating func removeAll() -> [Reply] {
         defer { replies.removeAll() }

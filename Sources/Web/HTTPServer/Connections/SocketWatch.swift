@@ -128,7 +128,7 @@ final class SocketWatch: ChannelDuplexHandler, RemovableChannelHandler {
         let isWhole = mode == .all || mode == .output && isInputClosed
         guard isWhole, !sent.isEmpty else { return context.close(mode: mode, promise: promise) }
         // Do not wait as long as usual, because the server may be stopping.
-        sent.patience = .seconds(3)
+        sent.timeout = .seconds(3)
         closes.append((mode, promise))
     }
 

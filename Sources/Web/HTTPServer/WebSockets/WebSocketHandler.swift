@@ -16,7 +16,7 @@ final class WebSocketHandler: ChannelDuplexHandler, RemovableChannelHandler {
     }
 
     /// How long a client may take to confirm the end of the connection.
-    private static let patience = TimeAmount.seconds(1)
+    private static let timeout = TimeAmount.seconds(1)
     /// The number of pings without a sign of life after which the connection ends.
     private static let unansweredPings = 2
 
@@ -153,7 +153,7 @@ final class WebSocketHandler: ChannelDuplexHandler, RemovableChannelHandler {
     private func sendClose(_ context: ChannelHandlerContext, _ data: ByteBuffer, promise: EventLoopPromise<Void>?) {
         isClosing = true
         messages.finish()
-        deadline = context.eventLoop.assumeIsolated().scheduleTask(in: Self.patience) { context.close(promise: nil) }
+        deadline = context.eventLoop.assumeIsolated().scheduleTask(in: Self.timeout) { context.close(promise: nil) }
         let frame = WebSocketFrame(fin: true, opcode: .connectionClose, data: data)
         context.writeAndFlush(wrapOutboundOut(frame), promise: promise)
     }

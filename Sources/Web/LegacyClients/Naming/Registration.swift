@@ -46,9 +46,9 @@ package struct Registration: Sendable {
             let fields = [name, entry.kind, entry.uri].map { Transaction.Field.value(.string($0)) }
             return Transaction.Step.write(space: space, Transaction.TupleExpression(fields), lease: lease)
         }
-        let isThere = Transaction.Alternative(.read(space: space, template("adapter")))
+        let isPresent = Transaction.Alternative(.read(space: space, template("adapter")))
         let make = Transaction.Alternative(.always, (replacing ? removals : []) + writes)
-        let done = try? await store.run(Transaction(replacing ? [make] : [isThere, make])).done
+        let done = try? await store.run(Transaction(replacing ? [make] : [isPresent, make])).done
         return (done?.results ?? []).compactMap { if case .written(let id, _) = $0 { id } else { nil } }
     }
 
@@ -57,7 +57,7 @@ package struct Registration: Sendable {
         let lease = Timeout.milliseconds(Self.leaseMilliseconds)
         for id in ids {
             do throws(Failure) {
-                guard try await store.renew(id, in: NamingSpace.registrations, lease: lease).isThere else {
+                guard try await store.renew(id, in: NamingSpace.registrations, lease: lease).isPresent else {
                     return false
                 }
             } catch {

@@ -36,7 +36,7 @@ package final class PushDelivery: Sendable {
     private let sender: PushSender
     private let log: PushLog
     private let turns = HostTurns()
-    private let underWay = Mutex(PushesUnderWay())
+    private let inFlight = Mutex(PushesInFlight())
 
     /// - server: the name of this server.
     package init(
@@ -59,10 +59,10 @@ package final class PushDelivery: Sendable {
             func push(_ notification: BlogIndex.Notification, to name: AccountName) {
                 // Later subscriptions did not ask for this notification.
                 for (id, _) in notifications.pushSubscriptions(of: name) where id.rawValue < notification.id {
-                    guard underWay.withLock({ $0.begin(of: name) }) else { return }
+                    guard inFlight.withLock({ $0.begin(of: name) }) else { return }
                     group.addTask {
                         await self.follow(.init(notification: notification, user: name, subscription: id))
-                        self.underWay.withLock { $0.end(of: name) }
+                        self.inFlight.withLock { $0.end(of: name) }
                     }
                 }
             }
@@ -126,10 +126,10 @@ package final class PushDelivery: Sendable {
         await withDiscardingTaskGroup { group in
             // No event tells that a notification is due, so every server checks regularly.
             while (try? await Task.sleep(for: times.turn)) != nil {
-                for push in await duePushes() where underWay.withLock({ $0.begin(push) }) {
+                for push in await duePushes() where inFlight.withLock({ $0.begin(push) }) {
                     group.addTask {
                         await self.send(push)
-                        self.underWay.withLock { $0.end(push) }
+                        self.inFlight.withLock { $0.end(push) }
                     }
                 }
             }
@@ -153,7 +153,7 @@ package final class PushDelivery: Sendable {
 
     private func send(_ postponed: PostponedPush) async {
         guard let (push, message) = await message(postponed) else {
-            if underWay.withLock({ $0.isGone(postponed) }) {
+            if inFlight.withLock({ $0.isGone(postponed) }) {
                 await log.trying { try await notifications.replace(postponed, by: nil) }
             }
             return

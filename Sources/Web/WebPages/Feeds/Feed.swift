@@ -30,7 +30,7 @@ struct Feed: Sendable {
     }
 
     /// Posts of people elsewhere have their feeds there.
-    static func isThere(for timeline: Timeline) -> Bool {
+    static func isPresent(for timeline: Timeline) -> Bool {
         switch timeline {
         case .everyone: false
         case .topic: true
@@ -141,7 +141,7 @@ extension WebPages {
             case .user(let name): name.text
             case .everyone: ""
             }
-        guard timeline.path != nil, Feed.isThere(for: timeline) else {
+        guard timeline.path != nil, Feed.isPresent(for: timeline) else {
             throw APIError(.notFound, "not-found", "there is nothing at this address")
         }
         let page = StatusPage(limit: GatewayLimits.postsPerPage)

@@ -30,19 +30,19 @@ extension WebPages {
             let id = try Self.postID(context)
             do { try await microblog.posts.restore(id, as: user) } catch {
                 // The user may have pressed the button twice.
-                guard try await isThere(id, for: user) else {
+                guard try await isPresent(id, for: user) else {
                     return try again(try await deletedPage(id, viewer, user), error)
                 }
             }
             // Moderators may restore posts that they cannot read.
-            let usual = try await isThere(id, for: user) ? "/posts/\(id)" : "/moderation"
+            let usual = try await isPresent(id, for: user) ? "/posts/\(id)" : "/moderation"
             return .redirect(Self.wayBack(form, at: id) ?? usual)
         }
         // Servers of earlier versions lead here.
         onPage(&routes, "/posts/:id/deleted", needs: .user) { context, viewer, user in
             let id = try Self.postID(context)
             // The user may come back to this page after Undo.
-            if try await isThere(id, for: user) { return .redirect("/posts/\(id)") }
+            if try await isPresent(id, for: user) { return .redirect("/posts/\(id)") }
             return show(try await deletedPage(id, viewer, user))
         }
     }
@@ -66,7 +66,7 @@ extension WebPages {
         return notice
     }
 
-    private func isThere(_ id: TupleID, for user: SignedInUser) async throws -> Bool {
+    private func isPresent(_ id: TupleID, for user: SignedInUser) async throws -> Bool {
         try await !microblog.timelines.statuses([id], for: user.name).isEmpty
     }
 

@@ -19,8 +19,8 @@ struct OutgoingDocumentTests {
         return note
     }
 
-    private func sent(_ action: OutgoingAct.Action, _ object: OutgoingActivity.Object, post: UInt64 = 0) -> JSON {
-        var act = OutgoingAct(action, by: "ada", isByServer: true, id: 9 << 16, object: 8)
+    private func sent(_ action: OutboxEntry.Action, _ object: OutgoingActivity.Object, post: UInt64 = 0) -> JSON {
+        var act = OutboxEntry(action, by: "ada", isByServer: true, id: 9 << 16, object: 8)
         (act.post, act.uri) = (post, "https://b.example/f/1")
         return OutgoingActivity(act, object).json(at: site)
     }
@@ -61,7 +61,7 @@ struct OutgoingDocumentTests {
     func ids() {
         let person = OutgoingPerson(name: "ada", key: "PEM")
         let act = 9 << 16
-        let expected: [(OutgoingAct.Action, OutgoingActivity.Object, String, String)] = [
+        let expected: [(OutboxEntry.Action, OutgoingActivity.Object, String, String)] = [
             (.post, .note(note()), "Create", "posts/8#create"),
             (.edit, .note(note()), "Update", "posts/8#update/\(act)"),
             (.delete, .none, "Delete", "posts/8#delete"),

@@ -20,7 +20,7 @@ enum TestInbox {
     struct Result {
         /// The status, or 0 if there is something to apply.
         var status = 0
-        var act: RemoteAct?
+        var act: VerifiedActivity?
         var refreshed: RemotePerson?
         var isUncertain = false
         var fetches = 0
@@ -40,7 +40,7 @@ enum TestInbox {
         request.headers += RequestSignature.headers(signing: request, with: key, id: signer.keyID)
         change(&request)
         var (web, result) = (web, Result())
-        var reception = Reception(request, at: site, date: time / 1_000, now: time)
+        var reception = InboxRequest(request, at: site, date: time / 1_000, now: time)
         var step = reception.begin(state)
         // The server has caught up with its cluster.
         if reception.isUncertain { step = reception.begin(state) }

@@ -10,11 +10,11 @@ extension FederatedGateway {
 
     func post(_ number: Int) {
         let post = Transaction.Step.write([.string("post"), .id(UInt64(number)), .string("live")], to: "blog")
-        let act = OutgoingAct(.post, by: site.person)
+        let act = OutboxEntry(.post, by: site.person)
         guard site.world.mutation == .actApart else { return run(always([post, act.step(object: .id(ofStep: 1))])) }
         run(always([post])) { [self] reply in
             guard case .statement(_, let results) = reply, case .written(let id, _)? = results.last else { return }
-            run(always([OutgoingAct(.post, by: site.person, object: id.rawValue).step()]))
+            run(always([OutboxEntry(.post, by: site.person, object: id.rawValue).step()]))
         }
     }
 
@@ -23,7 +23,7 @@ extension FederatedGateway {
             [
                 .write([.string("post"), .id(UInt64(number)), .string("live")], to: "blog"),
                 .write([.id(UInt64(number)), .string(audience)], to: SiteTuples.audiences),
-                OutgoingAct(.post, by: site.person).step(object: .id(ofStep: 1)),
+                OutboxEntry(.post, by: site.person).step(object: .id(ofStep: 1)),
             ]
         }
         let follow = SiteTuples.follow(site.other.fullName, site.person)
@@ -43,7 +43,7 @@ extension FederatedGateway {
     }
 
     func delete(_ number: Int) {
-        let act = OutgoingAct(.deleting, by: site.person, isByServer: true)
+        let act = OutboxEntry(.deleting, by: site.person, isByServer: true)
         run(
             Transaction([
                 .init(
@@ -71,7 +71,7 @@ extension FederatedGateway {
     // MARK: - Boosts
 
     func boost(_ number: Int) {
-        var act = OutgoingAct(.boost, by: site.person)
+        var act = OutboxEntry(.boost, by: site.person)
         act.post = UInt64(number)
         let boost = SiteTuples.boost(number)
         run(
@@ -83,7 +83,7 @@ extension FederatedGateway {
     }
 
     func undoBoost(_ number: Int) {
-        var act = OutgoingAct(.undoBoost, by: site.person)
+        var act = OutboxEntry(.undoBoost, by: site.person)
         act.post = UInt64(number)
         run(
             always([
@@ -94,8 +94,8 @@ extension FederatedGateway {
     // MARK: - Follows
 
     /// An act that only the person of the other site learns of.
-    private func personal(_ action: OutgoingAct.Action, uri: String? = nil) -> OutgoingAct {
-        var act = OutgoingAct(action, by: site.person, isByServer: true)
+    private func personal(_ action: OutboxEntry.Action, uri: String? = nil) -> OutboxEntry {
+        var act = OutboxEntry(action, by: site.person, isByServer: true)
         (act.to, act.uri) = ([site.other.fullName], uri)
         return act
     }

@@ -9,13 +9,13 @@ extension FederatedGateway {
     /// How often an activity is tried if other servers change the same data.
     private static let tries = 8
     /// The sender repeats an activity that cannot be checked in this time.
-    private static let patience: UInt64 = 10_000
+    private static let timeout: UInt64 = 10_000
 
     /// - answer: called with the status, unless this server dies first.
     func receive(_ body: [UInt8], _ answer: @escaping (Int) -> Void) {
         guard isReady, let document = Documents.parse(body), let activity = IncomingActivity(document) else { return }
         hear(from: RemotePerson.host(of: activity.actor))
-        let end = site.world.now + Self.patience
+        let end = site.world.now + Self.timeout
         apply(activity, SHA256.hash(body), tries: 0, until: end, answer)
     }
 
@@ -27,17 +27,17 @@ extension FederatedGateway {
         let known = GatewayState(gateway: self)
         let interpreter = Interpreter(site: site.address, known: known, isCurrent: tries > 0)
         guard let person = known.person(id: activity.actor) else { return answer(202) }
-        let deed: RemoteAct.Deed
+        let deed: VerifiedActivity.Deed
         switch interpreter.meaning(of: activity, by: person, isForwarded: false) {
         case .deed(let found): deed = found
         case .object(let id): deed = .boostNote(FetchedNote(FederatedWorld.note(id), by: FederatedWorld.carl))
         case .successor: return answer(202)
         case .nothing:
-            // Another server may know more: see `Reception.isUncertain`.
+            // Another server may know more: see `InboxRequest.isUncertain`.
             guard tries == 0 else { return answer(202) }
             return catchUp { self.apply(activity, digest, tries: 1, until: end, answer) }
         }
-        let act = RemoteAct(deed, by: person, id: activity.id, digest: digest)
+        let act = VerifiedActivity(deed, by: person, id: activity.id, digest: digest)
         if applyWithFault(act, answer) { return }
         guard let transaction = transaction(for: act) else { return answer(202) }
         run(transaction) { [self] reply in
@@ -61,24 +61,24 @@ extension FederatedGateway {
     // MARK: - Effects
 
     /// - Returns: nil if the act has no effect.
-    private func transaction(for act: RemoteAct) -> Transaction? {
+    private func transaction(for act: VerifiedActivity) -> Transaction? {
         let (name, relations) = (act.person.name, SiteTuples.relations)
         switch act.deed {
         case .post(let note, _):
-            return ActivityMark.apply([post(note)], once: act.digest, id: act.undoableID)
+            return SeenActivity.apply([post(note)], once: act.digest, id: act.undoableID)
         case .delete(let uri):
-            return ActivityMark.undo(
+            return SeenActivity.undo(
                 .take(space: "limited", .init(SiteTuples.post(uri))), [], once: act.digest, id: uri)
         case .follow(let followed):
-            return ActivityMark.apply(follow(followed, by: name, act), once: act.digest, id: act.id)
+            return SeenActivity.apply(follow(followed, by: name, act), once: act.digest, id: act.id)
         case .undo(.follow(let followed), let id):
             let record = Transaction.Step.takeIfAny(
                 space: FederationSpaces.people, .init(RemoteFollow.template(of: followed, by: name)))
             let follow = Transaction.Guard.take(space: relations, .init(SiteTuples.follow(name, followed)))
-            return ActivityMark.undo(follow, [record], once: act.digest, id: id)
+            return SeenActivity.undo(follow, [record], once: act.digest, id: id)
         case .accept(let own), .reject(let own):
             guard let steps = end(own, name, act) else { return nil }
-            return ActivityMark.apply(steps, once: act.digest, id: act.id)
+            return SeenActivity.apply(steps, once: act.digest, id: act.id)
         case .boostNote(let fetched):
             let uri = fetched.note.id
             let steps: [Transaction.Step] = [
@@ -87,19 +87,19 @@ extension FederatedGateway {
                     space: relations,
                     .init([.value(.string("boosted")), .value(.string(name)), .id(ofStep: 2)]), lease: .forever),
             ]
-            return ActivityMark.apply(steps, once: act.digest, id: act.id)
+            return SeenActivity.apply(steps, once: act.digest, id: act.id)
         case .boost(let post):
             let boosted = SiteTuples.boosted(by: name, post.id)
             // The person may have boosted it before, and taken that back while nobody here followed.
-            let isThere = !tuples(relations, boosted).isEmpty
+            let isPresent = !tuples(relations, boosted).isEmpty
             let new = Transaction.Step.write([.string("boosted"), .string(name), .id(post.id)], to: relations)
             let steps: [Transaction.Step] =
-                isThere
+                isPresent
                 ? [.read(space: relations, .init(boosted))] : [.absent(space: relations, .init(boosted)), new]
-            return ActivityMark.apply(steps, once: act.digest, id: act.id)
+            return SeenActivity.apply(steps, once: act.digest, id: act.id)
         case .undo(.boost(let post), let id):
             let boosted = Transaction.Guard.take(space: relations, .init(SiteTuples.boosted(by: name, post.id)))
-            return ActivityMark.undo(boosted, [], once: act.digest, id: id)
+            return SeenActivity.undo(boosted, [], once: act.digest, id: id)
         default: return nil
         }
     }
@@ -108,11 +108,11 @@ extension FederatedGateway {
         .write([.string("post"), .string(note.id), .string(note.message)], to: "limited")
     }
 
-    private func follow(_ followed: String, by name: String, _ act: RemoteAct) -> [Transaction.Step] {
+    private func follow(_ followed: String, by name: String, _ act: VerifiedActivity) -> [Transaction.Step] {
         let (fact, record) = (SiteTuples.follow(name, followed), RemoteFollow(of: followed, by: name, id: act.id))
         let isKnown = !tuples(SiteTuples.relations, fact).isEmpty
         let fields: [Value] = ["follow", name, followed].map { .string($0) } + [.id(UInt64(site.nextNumber()))]
-        var accept = OutgoingAct(.accept, by: followed, isByServer: true)
+        var accept = OutboxEntry(.accept, by: followed, isByServer: true)
         (accept.to, accept.uri) = ([name], act.id)
         var steps: [Transaction.Step] = []
         if isKnown {
@@ -130,7 +130,7 @@ extension FederatedGateway {
     }
 
     /// The other person has accepted the follow of the person here, or refuses it.
-    private func end(_ own: String, _ other: String, _ act: RemoteAct) -> [Transaction.Step]? {
+    private func end(_ own: String, _ other: String, _ act: VerifiedActivity) -> [Transaction.Step]? {
         guard let follow = tuples(SiteTuples.relations, SiteTuples.follow(own, other)).first else { return nil }
         let record = Transaction.Step.takeIfAny(
             space: FederationSpaces.people, .init(RemoteFollow.template(of: other, by: own)))
@@ -150,10 +150,10 @@ extension FederatedGateway {
     private static let pause: UInt64 = 5_000
 
     /// - Returns: whether the act was applied by a planted fault.
-    private func applyWithFault(_ act: RemoteAct, _ answer: @escaping (Int) -> Void) -> Bool {
+    private func applyWithFault(_ act: VerifiedActivity, _ answer: @escaping (Int) -> Void) -> Bool {
         switch (site.world.mutation, act.deed) {
         case (.markApart, .post(let note, _)):
-            run(ActivityMark.apply([], once: act.digest, id: act.undoableID)) { [self] reply in
+            run(SeenActivity.apply([], once: act.digest, id: act.undoableID)) { [self] reply in
                 guard case .statement = reply else { return answer(202) }
                 postpone(by: Self.pause) { [self] in
                     run(Transaction([.init(.always, [post(note)])])) { _ in answer(202) }
@@ -161,10 +161,10 @@ extension FederatedGateway {
             }
             return true
         case (.acceptApart, .follow(let followed)):
-            var accept = OutgoingAct(.accept, by: followed, isByServer: true)
+            var accept = OutboxEntry(.accept, by: followed, isByServer: true)
             (accept.to, accept.uri) = ([act.person.name], act.id)
             let steps = follow(followed, by: act.person.name, act)
-            run(ActivityMark.apply(steps, once: act.digest, id: act.id)) { [self] reply in
+            run(SeenActivity.apply(steps, once: act.digest, id: act.id)) { [self] reply in
                 answer(202)
                 guard case .statement = reply else { return }
                 postpone(by: Self.pause) { self.run(Transaction([.init(.always, [accept.step()])])) }

@@ -18,14 +18,14 @@ final class FederatedSender: Recipients {
         }
     }
 
-    private static let patience: UInt64 = 10_000
+    private static let timeout: UInt64 = 10_000
 
     private let claim: Claim
     private unowned let gateway: FederatedGateway
-    private var courier: Courier
+    private var scheduler: DeliveryScheduler
     private var known: Set<UInt64>
     private var newest: UInt64
-    private var errands: [Int: (errand: Courier.Errand, deadline: UInt64)] = [:]
+    private var tasks: [Int: (task: DeliveryScheduler.DeliveryTask, deadline: UInt64)] = [:]
     private var isWriting = false
     private var lastRecord: UInt64
     private(set) var isDone = false
@@ -34,9 +34,9 @@ final class FederatedSender: Recipients {
 
     init(_ claim: Claim, at gateway: FederatedGateway) {
         (self.claim, self.gateway, lastRecord) = (claim, gateway, gateway.site.time)
-        let acts = gateway.tuples(FederationSpaces.out, OutgoingAct.template).compactMap { OutgoingAct($0) }
+        let acts = gateway.tuples(FederationSpaces.out, OutboxEntry.template).compactMap { OutboxEntry($0) }
         (known, newest) = (Set(acts.map(\.id)), acts.last?.id ?? 0)
-        courier = Courier(
+        scheduler = DeliveryScheduler(
             acts,
             gateway.tuples(FederationSpaces.hosts, HostRecord.template()).compactMap { HostRecord($0.tuple.fields) },
             gateway.tuples(FederationSpaces.hosts, LateRecord.template).compactMap { LateRecord($0.tuple.fields) })
@@ -47,9 +47,9 @@ final class FederatedSender: Recipients {
         return site.world.profile.hasDeadServer ? [other, FederatedWorld.deadHost] : [other]
     }
 
-    func hosts(for act: OutgoingAct) -> Set<String> { others.filter { isRecipient($0, of: act) } }
+    func hosts(for act: OutboxEntry) -> Set<String> { others.filter { isRecipient($0, of: act) } }
 
-    func isRecipient(_ host: String, of act: OutgoingAct) -> Bool {
+    func isRecipient(_ host: String, of act: OutboxEntry) -> Bool {
         // The dead server shall have as much to receive as possible.
         guard host == site.other.name else { return others.contains(host) }
         switch act.action {
@@ -64,7 +64,7 @@ final class FederatedSender: Recipients {
         return gateway.tuples(SiteTuples.audiences, Template([.literal(.id(number)), .any])).isEmpty
     }
 
-    private func isFollowed(before act: OutgoingAct) -> Bool {
+    private func isFollowed(before act: OutboxEntry) -> Bool {
         let follow = SiteTuples.follow(site.other.fullName, site.person)
         return gateway.tuples(SiteTuples.relations, follow).first.map { $0.id.rawValue < act.id } ?? false
     }
@@ -81,40 +81,40 @@ final class FederatedSender: Recipients {
         // Another server may be sending after the lease.
         guard site.time < lastRecord + FederationLimits.senderMilliseconds else { return isDone = true }
         followNews()
-        for (number, errand) in errands.sorted(by: { $0.key < $1.key }) where errand.deadline <= site.time {
+        for (number, task) in tasks.sorted(by: { $0.key < $1.key }) where task.deadline <= site.time {
             finish(number, .silence)
         }
-        for errand in courier.begin(at: site.time, self) { begin(errand) }
+        for task in scheduler.begin(at: site.time, self) { begin(task) }
         record()
     }
 
     private func followNews() {
-        let acts = gateway.tuples(FederationSpaces.out, OutgoingAct.template)
-        for act in acts.compactMap({ OutgoingAct($0) }) where act.id > newest {
-            courier.add(act)
+        let acts = gateway.tuples(FederationSpaces.out, OutboxEntry.template)
+        for act in acts.compactMap({ OutboxEntry($0) }) where act.id > newest {
+            scheduler.add(act)
             known.insert(act.id)
         }
         newest = max(newest, acts.last?.id.rawValue ?? 0)
         for act in known.subtracting(acts.map(\.id.rawValue)).sorted() {
-            courier.remove(act)
+            scheduler.remove(act)
             known.remove(act)
         }
         for heard in gateway.tuples(FederationSpaces.hosts, HeardRecord.template) {
-            if let host = HeardRecord(heard.tuple.fields)?.host { courier.hear(from: host) }
+            if let host = HeardRecord(heard.tuple.fields)?.host { scheduler.hear(from: host) }
         }
     }
 
-    private func begin(_ errand: Courier.Errand) {
-        let number = site.nextErrand()
-        errands[number] = (errand, site.time + Self.patience)
-        guard errand.host != FederatedWorld.deadHost else { return }
-        guard let body = document(errand.act) else { return finish(number, .nothing) }
-        site.world.send(body, from: site, server: gateway.server, life: gateway.life, errand: number)
+    private func begin(_ task: DeliveryScheduler.DeliveryTask) {
+        let number = site.nextTask()
+        tasks[number] = (task, site.time + Self.timeout)
+        guard task.host != FederatedWorld.deadHost else { return }
+        guard let body = document(task.act) else { return finish(number, .nothing) }
+        site.world.send(body, from: site, server: gateway.server, life: gateway.life, task: number)
         if site.world.mutation == .sentApart { finish(number, .answered(status: 202)) }
     }
 
     /// The document of an act, made of the current data; nil if there is nothing to send.
-    private func document(_ act: OutgoingAct) -> [UInt8]? {
+    private func document(_ act: OutboxEntry) -> [UInt8]? {
         let person = site.other.address.person(site.other.person)
         let object: OutgoingActivity.Object
         switch act.action {
@@ -145,22 +145,22 @@ final class FederatedSender: Recipients {
         return note
     }
 
-    func hear(_ status: Int, to errand: Int, life: Int) {
-        if life == gateway.life { finish(errand, .answered(status: status)) }
+    func hear(_ status: Int, to task: Int, life: Int) {
+        if life == gateway.life { finish(task, .answered(status: status)) }
     }
 
-    private func finish(_ number: Int, _ outcome: Courier.Outcome) {
-        guard let errand = errands.removeValue(forKey: number) else { return }
-        courier.finish(errand.errand, outcome, at: site.time)
+    private func finish(_ number: Int, _ outcome: DeliveryScheduler.Outcome) {
+        guard let task = tasks.removeValue(forKey: number) else { return }
+        scheduler.finish(task.task, outcome, at: site.time)
     }
 
     // MARK: - Records
 
     private func record() {
         guard !isWriting else { return }
-        let steps = courier.record(at: site.time)
-        let next = courier.nextTime(self)
-        if steps.isEmpty, errands.isEmpty, next.map({ $0 > site.time + 30_000 }) ?? true { return settle() }
+        let steps = scheduler.record(at: site.time)
+        let next = scheduler.nextTime(self)
+        if steps.isEmpty, tasks.isEmpty, next.map({ $0 > site.time + 30_000 }) ?? true { return settle() }
         guard !steps.isEmpty || site.time >= lastRecord + 3_000 else { return }
         isWriting = true
         let began = site.time
@@ -168,9 +168,9 @@ final class FederatedSender: Recipients {
             isWriting = false
             switch reply {
             case .statement:
-                courier.recorded(true)
+                scheduler.recorded(true)
                 lastRecord = began
-            case .failed: courier.recorded(false)
+            case .failed: scheduler.recorded(false)
             default: isDone = true
             }
         }
@@ -178,6 +178,6 @@ final class FederatedSender: Recipients {
 
     private func settle() {
         isWriting = true
-        gateway.run(Transaction([.init(claim.isOurs, courier.settle(self))])) { [self] _ in isDone = true }
+        gateway.run(Transaction([.init(claim.isOurs, scheduler.settle(self))])) { [self] _ in isDone = true }
     }
 }

@@ -17,7 +17,7 @@ final class FederatedSite {
     private(set) var gateways: [FederatedGateway] = []
     private var restarts: [Int: UInt64] = [:]
     private var nextPost = 1
-    private var lastErrand = 0
+    private var lastTask = 0
     private var lastNumber = 0
     /// Posts whose deletion was undone.
     var undeleted: Set<Int> = []
@@ -79,9 +79,9 @@ final class FederatedSite {
     }
 
     /// A number that no earlier request had, because answers may be late.
-    func nextErrand() -> Int {
-        lastErrand += 1
-        return lastErrand
+    func nextTask() -> Int {
+        lastTask += 1
+        return lastTask
     }
 
     func receive(_ body: [UInt8], at server: Int, _ answer: @escaping (Int) -> Void) {
@@ -120,8 +120,8 @@ final class FederatedSite {
     var isIdle: Bool {
         let records = all(FederationSpaces.hosts, HostRecord.template()).compactMap { HostRecord($0.tuple.fields) }
         let late = all(FederationSpaces.hosts, LateRecord.template).compactMap { LateRecord($0.tuple.fields) }
-        let deletions = all(FederationSpaces.out, OutgoingAct.template).filter {
-            $0.tuple.fields[1].text == OutgoingAct.Action.deleting.rawValue
+        let deletions = all(FederationSpaces.out, OutboxEntry.template).filter {
+            $0.tuple.fields[1].text == OutboxEntry.Action.deleting.rawValue
         }
         return gateways.allSatisfy(\.isIdle) && !gateways[0].hasWork(at: time) && deletions.isEmpty
             && records.allSatisfy { $0.nextTry == 0 || $0.host == FederatedWorld.deadHost }

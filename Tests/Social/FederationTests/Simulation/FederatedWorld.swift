@@ -32,8 +32,8 @@ final class FederatedWorld {
     }
 
     private enum Message {
-        case request([UInt8], from: Int, server: Int, life: Int, errand: Int)
-        case answer(Int, to: Int, server: Int, life: Int, errand: Int)
+        case request([UInt8], from: Int, server: Int, life: Int, task: Int)
+        case answer(Int, to: Int, server: Int, life: Int, task: Int)
     }
 
     static let deadHost = "dead.example"
@@ -130,14 +130,14 @@ final class FederatedWorld {
 
     // MARK: - The network between the sites
 
-    func send(_ body: [UInt8], from site: FederatedSite, server: Int, life: Int, errand: Int) {
-        let message = Message.request(body, from: site.number, server: server, life: life, errand: errand)
+    func send(_ body: [UInt8], from site: FederatedSite, server: Int, life: Int, task: Int) {
+        let message = Message.request(body, from: site.number, server: server, life: life, task: task)
         carry(message)
         if !isHealed, random.chance(percent: profile.duplicated) { carry(message) }
     }
 
-    func answer(_ status: Int, to site: Int, server: Int, life: Int, errand: Int) {
-        carry(.answer(status, to: site, server: server, life: life, errand: errand))
+    func answer(_ status: Int, to site: Int, server: Int, life: Int, task: Int) {
+        carry(.answer(status, to: site, server: server, life: life, task: task))
     }
 
     private func carry(_ message: Message) {
@@ -150,12 +150,12 @@ final class FederatedWorld {
     private func deliver(_ message: Message) {
         guard now >= blackoutEnds else { return }
         switch message {
-        case .request(let body, let from, let server, let life, let errand):
+        case .request(let body, let from, let server, let life, let task):
             sites[1 - from].receive(body, at: random.below(3)) { [self] status in
-                answer(status, to: from, server: server, life: life, errand: errand)
+                answer(status, to: from, server: server, life: life, task: task)
             }
-        case .answer(let status, let to, let server, let life, let errand):
-            sites[to].gateways[server].sender?.hear(status, to: errand, life: life)
+        case .answer(let status, let to, let server, let life, let task):
+            sites[to].gateways[server].sender?.hear(status, to: task, life: life)
         }
     }
 }

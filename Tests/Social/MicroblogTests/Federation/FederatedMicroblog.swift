@@ -22,7 +22,7 @@ struct FederatedMicroblog {
                 test: test, alice: try await test.signIn("alice"), bob: try await test.signIn("bob"))
             try await site.prepare()
             try await site.federation.turnOn(by: site.alice)
-            try await site.federation.doChores()
+            try await site.federation.runMaintenance()
             try await body(site)
         }
     }
@@ -36,11 +36,11 @@ struct FederatedMicroblog {
     }
 
     /// The acts that other servers must learn of, without those that this function returned before.
-    func takeActs() async throws -> [OutgoingAct] {
+    func takeActs() async throws -> [OutboxEntry] {
         let server = blog.database.server
         return try await server.takeAll(
-            OutgoingAct.template, from: FederationSpaces.out, page: Page(limit: 100)
-        ).tuples.compactMap { OutgoingAct($0) }
+            OutboxEntry.template, from: FederationSpaces.out, page: Page(limit: 100)
+        ).tuples.compactMap { OutboxEntry($0) }
     }
 
     func post(_ message: String, _ visibility: Visibility = .public, answers: TupleID? = nil) async throws -> TupleID {
@@ -66,11 +66,11 @@ struct FederatedMicroblog {
     /// Applies something that a person elsewhere did. Each call has another digest.
     @discardableResult
     func receive(
-        _ deed: RemoteAct.Deed, by person: RemotePerson = person("bea"), id: String = "https://b.example/a/1",
+        _ deed: VerifiedActivity.Deed, by person: RemotePerson = person("bea"), id: String = "https://b.example/a/1",
         digest: [UInt8]? = nil
     ) async -> FederationService.Outcome {
         let digest = digest ?? (0..<32).map { _ in UInt8.random(in: 0...255) }
-        return await federation.apply(RemoteAct(deed, by: person, id: id, digest: digest))
+        return await federation.apply(VerifiedActivity(deed, by: person, id: id, digest: digest))
     }
 
     /// A note as another server sends it.

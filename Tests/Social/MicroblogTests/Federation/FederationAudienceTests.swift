@@ -141,7 +141,7 @@ struct FederationAudienceTests {
             #expect(federation.mayRead(secret.rawValue, "eve@e.example"))
 
             // Programs can write acts about posts of others.
-            var forged = OutgoingAct(.post, by: "mallory", id: more.id + 1, object: secret.rawValue)
+            var forged = OutboxEntry(.post, by: "mallory", id: more.id + 1, object: secret.rawValue)
             #expect(federation.hosts(for: forged).isEmpty)
             (forged.isByServer, forged.to) = (true, ["fan@fan.example"])
             #expect(federation.hosts(for: forged).isEmpty)
@@ -174,7 +174,7 @@ struct FederationAudienceTests {
             let secret = try await site.post("@carol, do you trust @bea@b.example?", .direct)
             try await site.prepare()
             try await site.federation.turnOn(by: site.alice)
-            try await site.federation.doChores()
+            try await site.federation.runMaintenance()
             try await site.federation.remember(Site.person("bea"))
             let posts = site.blog.posts
             try await posts.edit(secret, "@carol, did you trust @bea@b.example?", PostDetails(), as: site.bob)

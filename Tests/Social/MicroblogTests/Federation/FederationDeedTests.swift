@@ -15,7 +15,7 @@ struct FederationDeedTests {
             #expect(told.allSatisfy { $0.person == "bob" && !$0.isByServer })
             try await site.blog.posts.delete(post, canUndo: true, as: site.bob)
             let server = site.blog.database.server
-            #expect(try await server.count(OutgoingAct.template, in: FederationSpaces.out).count == 1)
+            #expect(try await server.count(OutboxEntry.template, in: FederationSpaces.out).count == 1)
             try await site.blog.posts.restore(post, as: site.bob)
             #expect(try await site.takeActs().isEmpty)
             try await site.blog.posts.delete(post, as: site.bob)
@@ -131,8 +131,8 @@ struct FederationDeedTests {
     func rights() async throws {
         try await FederatedMicroblog.use { site in
             let (bob, space) = (site.test.raw("bob"), FederationSpaces.out)
-            _ = try await bob.write(Tuple(OutgoingAct(.post, by: "bob", object: 1).fields), to: space, key: nil)
-            for forged in [OutgoingAct(.post, by: "alice", object: 1), .init(.delete, by: "bob", isByServer: true)] {
+            _ = try await bob.write(Tuple(OutboxEntry(.post, by: "bob", object: 1).fields), to: space, key: nil)
+            for forged in [OutboxEntry(.post, by: "alice", object: 1), .init(.delete, by: "bob", isByServer: true)] {
                 await #expect(throws: Failure.self) {
                     _ = try await bob.write(Tuple(forged.fields), to: space, key: nil)
                 }

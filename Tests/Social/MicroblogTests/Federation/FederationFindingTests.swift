@@ -124,9 +124,9 @@ struct RemotePostTableTests {
         #expect(one.memory > 100 && table.memory == one.memory * model.count)
         #expect(table.count == model.count && table.oldest(1_000, above: 0) == model.keys.sorted())
         for post in UInt64(1)...800 {
-            let isThere = model[post] != nil
-            #expect((table[post] != nil) == isThere && (table.post(uri: uri(post)) == post) == isThere)
-            #expect((table.post(at: "https://b.example/@bea/\(post)") == post) == isThere)
+            let isPresent = model[post] != nil
+            #expect((table[post] != nil) == isPresent && (table.post(uri: uri(post)) == post) == isPresent)
+            #expect((table.post(at: "https://b.example/@bea/\(post)") == post) == isPresent)
             #expect(table.isAnswer(post) == (model[post]?.answers != nil))
             let answers = model.filter { $0.value.answers == uri(post) }.keys.sorted()
             #expect(table.answers(to: uri(post)) == answers)

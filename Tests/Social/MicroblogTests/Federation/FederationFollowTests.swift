@@ -83,8 +83,8 @@ struct FederationFollowTests {
             _ = try await site.takeActs()
             try await approve(false, site)
             await site.receive(.follow("bob"), by: Site.person("late"), id: "https://b.example/f/9")
-            try? await site.federation.doChores()
-            var accepted: [OutgoingAct] = []
+            try? await site.federation.runMaintenance()
+            var accepted: [OutboxEntry] = []
             // The servers may also do this by themselves meanwhile.
             try await eventually("both are accepted") {
                 accepted += try await site.takeActs().filter { $0.action == .accept }
@@ -120,7 +120,7 @@ struct FederationFollowTests {
             #expect(site.blog.accounts.counts(of: "bob").followers == 1)
             ben.name = "bea@b.example"
             try await site.federation.remember(ben)
-            try await site.federation.doChores()
+            try await site.federation.runMaintenance()
             let named = RemotePerson.template(name: ben.name)
             let people = try await site.blog.database.readAll(named, from: FederationSpaces.people)
             #expect(people.compactMap { RemotePerson($0.tuple.fields)?.id } == [ben.id])

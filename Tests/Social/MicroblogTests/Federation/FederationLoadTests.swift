@@ -20,7 +20,7 @@ struct FederationLoadTests {
                 _ = try await site.federation.store([FetchedNote(note, by: bea)])
                 // Each look at the newest posts asks two questions.
                 store.gate.close(forQuestions: 5)
-                let act = RemoteAct(.post(note, answers: answered), by: bea, id: note.id, digest: [1])
+                let act = VerifiedActivity(.post(note, answers: answered), by: bea, id: note.id, digest: [1])
                 #expect(await other.federation.apply(act) == .done)
                 try await eventually("the reply is news") { site.federation.post(uri: note.id)?.isFetched == false }
             }
@@ -60,9 +60,9 @@ struct FederationLoadTests {
 
     // MARK: - The index
 
-    private func change(_ index: inout FederationIndex, _ fields: [Value], _ id: UInt64, isThere: Bool) {
+    private func change(_ index: inout FederationIndex, _ fields: [Value], _ id: UInt64, isPresent: Bool) {
         let tuple = StoredTuple(id: TupleID(id), tuple: Tuple(fields))
-        index.change(FederationSpaces.people, tuple, isThere: isThere, nil)
+        index.change(FederationSpaces.people, tuple, isPresent: isPresent, nil)
     }
 
     @Test("a server is linked while a follow links anybody there, in any order of tuples", arguments: UInt64(1)...4)
@@ -70,14 +70,14 @@ struct FederationLoadTests {
         var (random, index) = (SeededGenerator(state: seed), FederationIndex())
         let people = (0..<6).map { Site.person("p\($0)", at: "\($0 % 2).example") }
         for _ in 0..<500 {
-            let (number, isThere) = (Int.random(in: 0..<6, using: &random), Bool.random(using: &random))
+            let (number, isPresent) = (Int.random(in: 0..<6, using: &random), Bool.random(using: &random))
             let name = people[number].name
             switch Int.random(in: 0..<3, using: &random) {
-            case 0: index.want(AccountName(name), isThere)
-            case 1: change(&index, people[number].fields, UInt64(number) + 1, isThere: isThere)
+            case 0: index.want(AccountName(name), isPresent)
+            case 1: change(&index, people[number].fields, UInt64(number) + 1, isPresent: isPresent)
             default:
                 let follow = RemoteFollow(of: "ada", by: name, id: "1")
-                change(&index, follow.fields, UInt64(number) + 11, isThere: isThere)
+                change(&index, follow.fields, UInt64(number) + 11, isPresent: isPresent)
             }
             for host in ["0.example", "1.example"] {
                 let isLinked = (index.hosts[host] ?? [:]).keys.contains { index.isLinked($0) }
@@ -87,17 +87,17 @@ struct FederationLoadTests {
     }
 
     @Test("chores that fail are done later, if they are still needed")
-    func failedChores() {
+    func failedMaintenance() {
         var index = FederationIndex()
         let follow = RemoteFollow(of: "ada", by: "bea@b.example", id: "1").fields
-        change(&index, Site.person("bea").fields, 1, isThere: true)
-        for isThere in [true, false] { change(&index, follow, 2, isThere: isThere) }
+        change(&index, Site.person("bea").fields, 1, isPresent: true)
+        for isPresent in [true, false] { change(&index, follow, 2, isPresent: isPresent) }
         for _ in 1...2 {
-            let chores = index.takeChores()
-            #expect(chores.unlinked.map(\.tuple) == [1] && !index.hasChores)
-            index.putBack(chores)
+            let maintenance = index.takeMaintenance()
+            #expect(maintenance.unlinked.map(\.tuple) == [1] && !index.hasMaintenance)
+            index.putBack(maintenance)
         }
-        change(&index, follow, 3, isThere: true)
-        #expect(!index.hasChores)
+        change(&index, follow, 3, isPresent: true)
+        #expect(!index.hasMaintenance)
     }
 }

@@ -9,7 +9,7 @@ struct FederationMemoryTests {
     private static let limit: UInt64 = 1 << 20
 
     /// An answer of 3,000 bytes to a post here.
-    private func answer(_ number: Int, to post: KnownPost) throws -> RemoteAct.Deed {
+    private func answer(_ number: Int, to post: KnownPost) throws -> VerifiedActivity.Deed {
         .post(try Site.note(String(repeating: "x", count: 3_000), id: "https://b.example/p/\(number)"), answers: post)
     }
 
@@ -20,7 +20,7 @@ struct FederationMemoryTests {
             for number in 1...100 { #expect(await site.receive(try answer(number, to: post)) == .done) }
             let quarter = Int(try await site.blog.database.server.memory().shared / 4)
             #expect(site.blog.index.read(\.federation.posts.memory) > quarter)
-            try await site.federation.doChores()
+            try await site.federation.runMaintenance()
             try await eventually("old posts are gone") { site.blog.index.read(\.federation.posts.memory) <= quarter }
             #expect(site.blog.index.read(\.federation.posts.memory) > quarter * 9 / 10)
             #expect(site.federation.post(uri: "https://b.example/p/1") == nil)

@@ -10,7 +10,7 @@ struct FederationMovingTests {
     /// Does the chores until the condition holds. The servers may also do them by themselves meanwhile.
     private func eventuallyMoved(_ site: FederatedMicroblog, _ condition: () -> Bool) async throws {
         try await eventually("the follows are moved") {
-            try? await site.federation.doChores()
+            try? await site.federation.runMaintenance()
             return condition()
         }
     }
@@ -30,7 +30,7 @@ struct FederationMovingTests {
 
             // Without the alias, anybody could take over the followers.
             await site.receive(.move(to: .here("bob")), by: old)
-            try await site.federation.doChores()
+            try await site.federation.runMaintenance()
             #expect(blog.accounts.counts(of: "bob").followers == 0)
 
             try await site.federation.addAlias("@bob@old.example", as: site.bob)
@@ -137,7 +137,7 @@ struct FederationMovingTests {
             for person in [one, two] { try await site.federation.remember(person) }
             try await site.blog.relationships.relate("one@b.example", .follow, true, as: site.bob)
             _ = try await site.takeActs()
-            try await site.federation.doChores()
+            try await site.federation.runMaintenance()
             #expect(try await site.takeActs().isEmpty)
         }
     }

@@ -111,7 +111,8 @@ struct FederationReadingTests {
                     var answer = try Site.note("two", id: "https://b.example/a/\(number)")
                     answer.inReplyTo = root.id
                     let second = answer
-                    let act = RemoteAct(.post(root, answers: nil), by: bea, id: root.id, digest: [1, UInt8(number)])
+                    let act = VerifiedActivity(
+                        .post(root, answers: nil), by: bea, id: root.id, digest: [1, UInt8(number)])
                     async let fetched = site.federation.store([FetchedNote(root, by: bea)])
                     async let delivered = other.federation.apply(act)
                     async let answered = other.federation.store([FetchedNote(second, by: bea)])
@@ -199,12 +200,12 @@ struct FederationReadingTests {
             for mark in [Mark.favourite, .bookmark] {
                 try await site.blog.posts.mark(posts[2], mark, true, as: site.bob)
             }
-            func isThere(_ post: TupleID) -> Bool { site.blog.index.read { $0.posts[post.rawValue] != nil } }
+            func isPresent(_ post: TupleID) -> Bool { site.blog.index.read { $0.posts[post.rawValue] != nil } }
             await site.test.store.pass(milliseconds: FederationLimits.postMilliseconds + 2 * FederationLimits.day)
-            try await eventually("the last post has expired") { !isThere(posts[3]) }
-            #expect(posts.prefix(3).allSatisfy(isThere))
+            try await eventually("the last post has expired") { !isPresent(posts[3]) }
+            #expect(posts.prefix(3).allSatisfy(isPresent))
             await site.test.store.pass(milliseconds: FederationLimits.markedPostMilliseconds)
-            try await eventually("all have expired") { !posts.contains(where: isThere) }
+            try await eventually("all have expired") { !posts.contains(where: isPresent) }
             for post in posts { #expect(try await site.blog.database.facts(about: post.rawValue).isEmpty) }
             #expect(site.blog.index.read { $0.person("bob")?.bookmarked.isEmpty } == true)
         }

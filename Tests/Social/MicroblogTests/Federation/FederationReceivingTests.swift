@@ -71,7 +71,7 @@ struct FederationReceivingTests {
         try await Site.use { site in
             let (blog, post) = (site.blog, try await site.post("hello"))
             let text = "<a class=\"mention\" href=\"https://blog.example/@bob\">@bob</a> hi @carol"
-            let first = RemoteAct.Deed.post(try Site.note(text), answers: try site.known(post))
+            let first = VerifiedActivity.Deed.post(try Site.note(text), answers: try site.known(post))
             #expect(await site.receive(first) == .done)
             // Some servers send the same post in several activities.
             await site.receive(first)

@@ -8,7 +8,7 @@ struct FederationReportTests {
     private typealias Site = FederatedMicroblog
 
     private func report(_ people: [String] = ["bob"], _ posts: [KnownPost] = [], _ comment: String = "rude")
-        -> RemoteAct.Deed
+        -> VerifiedActivity.Deed
     {
         .report(RemoteReport(people: people, posts: posts, comment: comment))
     }
@@ -65,7 +65,7 @@ struct FederationReportTests {
             _ = try await site.takeActs()
             #expect(site.blog.moderation.serverToTell(about: "bea@b.example") == "b.example")
             #expect(site.blog.moderation.serverToTell(about: "alice") == nil)
-            func tell(_ isForwarded: Bool) async throws -> [OutgoingAct] {
+            func tell(_ isForwarded: Bool) async throws -> [OutboxEntry] {
                 let id = try await site.blog.moderation.report(
                     "bea@b.example", [TupleID(reply.id)], category: "spam", comment: "ads", isForwarded: isForwarded,
                     as: site.bob)

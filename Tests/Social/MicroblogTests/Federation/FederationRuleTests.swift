@@ -47,7 +47,7 @@ struct FederationRuleTests {
             #expect(!isShown(to: "bob") && !isShown(to: nil))
             #expect(try await site.notifications(of: site.bob).isEmpty)
             // Her own page still has it, and bob can ask for what was held back.
-            #expect(blog.index.read { $0.mayKnow(reply.id, "bob") })
+            #expect(blog.index.read { $0.canRead(reply.id, "bob") })
             let requests = try await blog.notifications.notificationRequests(of: site.bob)
             #expect(requests.map(\.account.name) == ["bea@b.example"])
             try await blog.notifications.answerRequests(
@@ -84,7 +84,7 @@ struct FederationRuleTests {
             #expect(!federation.isBlocked(host: "x.friend.example") && !federation.isBlocked(host: "blog.example"))
             #expect(federation.isBlocked(host: "ann@b.example") && !federation.isBlocked(host: "ann@friend.example"))
             #expect(!federation.refusesPictures(from: "pictures.example"), "it may store those of an allowed server")
-            try await federation.doChores()
+            try await federation.runMaintenance()
             #expect(federation.person("bea@b.example") != nil)
             #expect(site.blog.index.read { $0.federation.setting?.id } == since, "it tells since when federation is on")
             #expect(federation.setting?.needsSignatures == true, "everybody could read everything otherwise")
@@ -117,7 +117,7 @@ struct FederationRuleTests {
             let confirmed = RuleImport.confirmed(id)
             _ = try await site.blog.database.act(if: .always, [.write(confirmed, to: FederationSpaces.rules)])
             try await eventually("the import is known") { !site.blog.index.read(\.federation.rules.imports).isEmpty }
-            try? await federation.doChores()
+            try? await federation.runMaintenance()
             try await eventually("all rules are there") { try await federation.storedRules().count == 1_003 }
             try await eventually("nothing of the import is left") {
                 site.blog.index.read(\.federation.rules.imports).isEmpty

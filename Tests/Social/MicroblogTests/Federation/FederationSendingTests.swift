@@ -79,7 +79,7 @@ struct FederationSendingTests {
     func nonsense() async throws {
         try await Site.use { site in
             let news = try await site.federation.outgoing().news
-            let (bob, act) = (site.test.raw("bob"), Tuple(OutgoingAct(.post, by: "bob", object: 1).fields))
+            let (bob, act) = (site.test.raw("bob"), Tuple(OutboxEntry(.post, by: "bob", object: 1).fields))
             for _ in 1...400 { _ = try await bob.write(act, to: FederationSpaces.out, key: nil) }
             let (post, began) = (try await site.post("hello"), ContinuousClock.now)
             for await one in news { if case .written(let act) = one, act.object == post.rawValue { break } }
@@ -179,7 +179,7 @@ struct FederationSendingTests {
             try await federation.remember(Site.person("cy", at: "c.example"))
             try await federation.set(HostRule(.block, "c.example"), byOperator: "olga")
             try await eventually("cy is forgotten") { federation.person("cy@c.example") == nil }
-            try await eventually("nobody is left") { !site.blog.index.read(\.federation.mayKnowBlockedPeople) }
+            try await eventually("nobody is left") { !site.blog.index.read(\.federation.canReadBlockedUsers) }
             try await federation.removeRule(for: "c.example", byOperator: "olga")
             try await federation.removeRule(for: "b.example", by: site.alice)
             try await eventually("the rule is gone") { !federation.isBlocked(host: "b.example") }
@@ -196,7 +196,7 @@ struct FederationSendingTests {
             try await eventually("ben is forgotten") { site.federation.person("ben@b.example") == nil }
             #expect(site.federation.person(id: bea.id) != nil && site.federation.person(keyID: bea.keyID) != nil)
             await site.receive(.undo(.follow("bob"), id: "https://b.example/a/1"), by: bea)
-            try await site.federation.doChores()
+            try await site.federation.runMaintenance()
             await site.test.store.pass(milliseconds: FederationLimits.personMilliseconds)
             try await eventually("bea is forgotten") { site.federation.person("bea@b.example") == nil }
         }

@@ -59,7 +59,7 @@ struct FederationTurningOnTests {
             #expect(federation.state(in: FederatedMicroblog.place) == .off)
             #expect(try await test.microblog.site.remember(address: FederatedMicroblog.address, of: "a"))
             try await federation.turnOn(by: alice)
-            try await federation.doChores()
+            try await federation.runMaintenance()
             #expect(federation.setting?.cluster == "c1")
             #if TLS
             let key = try #require(try await federation.signingKey())
@@ -72,7 +72,7 @@ struct FederationTurningOnTests {
             #expect(try await federation.overview().problems == [.copy])
             // An admin says that the copy is now the real site.
             try await federation.turnOn(by: alice)
-            try await federation.doChores()
+            try await federation.runMaintenance()
             #expect(federation.state(in: copy) == .on(site))
             #expect(federation.state(in: FederatedMicroblog.place) == .paused(.copy))
         }
@@ -90,8 +90,8 @@ struct FederationTurningOnTests {
             #expect(site.federation.state(in: copy) == .off)
             _ = site.federation.state(in: FederatedMicroblog.place)
             _ = try await site.post("for us alone")
-            try? await site.federation.doChores()
-            var acts: [OutgoingAct] = []
+            try? await site.federation.runMaintenance()
+            var acts: [OutboxEntry] = []
             // The servers may also do this by themselves meanwhile.
             try await eventually("the follower is told") {
                 acts += try await site.takeActs()

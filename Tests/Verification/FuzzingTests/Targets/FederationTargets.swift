@@ -37,7 +37,7 @@ extension FuzzTarget {
             try require(message.utf8.count <= FederationLimits.postBytes, "a message of \(message.utf8.count) bytes")
         }
         for type in ["Person", "Note"] {
-            var search = PersonSearch(id: "https://b.example/bea", now: 1)
+            var search = ActorResolver(id: "https://b.example/bea", now: 1)
             var (step, fetches) = (search.begin(), 0)
             while case .fetch(let fetch) = step {
                 fetches += 1
@@ -78,8 +78,8 @@ extension FuzzTarget {
         }
         var person = RemotePerson(id: id, name: "bea@b.example", inbox: id)
         person.outbox = id
-        for place in [NotesSearch.Place.above(id), .below(id), .by(person)] {
-            let notes = try run(NotesSearch(place, now: 1), FederationLimits.fetchesPerThread) ?? []
+        for place in [ThreadResolver.Place.above(id), .below(id), .by(person)] {
+            let notes = try run(ThreadResolver(place, now: 1), FederationLimits.fetchesPerThread) ?? []
             try require(Set(notes.map(\.note.id)).count == notes.count, "a note is found twice")
             for note in notes { try check(note) }
         }
@@ -94,7 +94,7 @@ extension FuzzTarget {
         let now: UInt64 = 1_797_753_600_000
         var request = SignedRequest("POST", "/inbox", headers: [("Host", site.host), ("Date", "now")], body: body)
         request.headers += RequestSignature.headers(signing: request, with: key, id: "https://b.example/bea#k")
-        var reception = Reception(request, at: site, date: now / 1_000, now: now)
+        var reception = InboxRequest(request, at: site, date: now / 1_000, now: now)
         var (step, fetches) = (reception.begin(known), 0)
         while case .fetch(let fetch) = step {
             fetches += 1

@@ -283,8 +283,8 @@ struct DeliveryTests {
     func endOfBoost() async throws {
         let site = try #require(SiteAddress("https://blog.example"))
         let documents = SiteDocuments(microblog: Microblog(store: InMemoryTupleStore()), site: site)
-        for (action, isSent) in [(OutgoingAct.Action.undoBoost, true), (.boost, false)] {
-            var act = OutgoingAct(action, by: "ada", isByServer: true, id: 9, object: 8)
+        for (action, isSent) in [(OutboxEntry.Action.undoBoost, true), (.boost, false)] {
+            var act = OutboxEntry(action, by: "ada", isByServer: true, id: 9, object: 8)
             act.post = 7
             let activity = try await documents.activity(for: act)?.json(at: site)
             #expect((activity?["object"]?["id"]?.string == "https://blog.example/users/ada#boosts/8") == isSent)

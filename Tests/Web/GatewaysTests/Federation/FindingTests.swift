@@ -35,7 +35,7 @@ struct FindingTests {
     }
 
     @Test("let nobody wait long, and are there when their server answers at last")
-    func patience() async {
+    func timeout() async {
         let (gate, source) = AsyncStream.makeStream(of: Void.self)
         let task = Task {
             for await _ in gate { break }

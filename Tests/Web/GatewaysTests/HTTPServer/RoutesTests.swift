@@ -59,11 +59,11 @@ struct RoutesTests {
         var routes = Routes()
         routes.on(.get, "/api/home", .app) { _ in .text("home") }
         routes.on(.get, "/tags/tea", .page) { _ in .text("tea") }
-        for (path, isThere) in [("/api/home.json", true), ("/api/away.json", false), ("/tags/tea.json", false)] {
+        for (path, isPresent) in [("/api/home.json", true), ("/api/away.json", false), ("/tags/tea.json", false)] {
             if case .found = routes.match(.get, path) {
-                #expect(isThere, "\(path)")
+                #expect(isPresent, "\(path)")
             } else {
-                #expect(!isThere, "\(path)")
+                #expect(!isPresent, "\(path)")
             }
         }
     }

@@ -70,7 +70,7 @@ struct RequestRouteTests {
 
     @Test("gives up within the second that its client waits")
     func inTime() async throws {
-        try await withServer(store: SlowStore(), configured: { $0.legacyPatience = RequestRoute.patience }) { client in
+        try await withServer(store: SlowStore(), configured: { $0.legacyTimeout = RequestRoute.timeout }) { client in
             let began = ContinuousClock.now
             await #expect(throws: RawClient.NoReply.self) {
                 _ = try await client.request("PUT", "/request", body: Self.put("x"))

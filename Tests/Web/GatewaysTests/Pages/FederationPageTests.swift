@@ -162,7 +162,7 @@ struct FederationPageTests {
                         "attachment": [["type": "Image", "mediaType": "image/png", "url": "https://b.example/p.png"]],
                     ]
                 ]))
-            let act = RemoteAct(
+            let act = VerifiedActivity(
                 .post(note, answers: post), by: Self.person("bea"), id: "https://b.example/a/1", digest: [1])
             #expect(await blog.federation.apply(act) == .done)
 

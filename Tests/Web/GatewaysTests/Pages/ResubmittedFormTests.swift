@@ -4,7 +4,7 @@ import Testing
 
 /// What people do on pages without care: press twice, load again, come back after a long time.
 @Suite("Hasty people lose nothing, and do nothing twice")
-struct HastyPeopleTests {
+struct ResubmittedFormTests {
     private func withPeople(_ body: (_ alice: TestBrowser, _ bob: TestBrowser) async throws -> Void) async throws {
         try await withServer { client in
             let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))

@@ -1,7 +1,7 @@
 import TupleSpace
 
 /// All acts that exist and may be sent, in the order of their ids.
-struct ActQueue: Sendable {
+struct OutboxQueue: Sendable {
     private static let hour: UInt64 = 3_600_000
 
     private struct Written {
@@ -10,7 +10,7 @@ struct ActQueue: Sendable {
         var follows = 0
     }
 
-    private var acts: [UInt64: OutgoingAct] = [:]
+    private var acts: [UInt64: OutboxEntry] = [:]
     /// The ids, oldest first. Ids of removed acts are dropped later, all at once.
     private var order: [UInt64] = []
     /// How many acts and follows each person has written in the latest hour in which they wrote any.
@@ -18,10 +18,10 @@ struct ActQueue: Sendable {
     /// The id of the newest act that was ever added.
     private(set) var newest: UInt64 = 0
 
-    subscript(id: UInt64) -> OutgoingAct? { acts[id] }
+    subscript(id: UInt64) -> OutboxEntry? { acts[id] }
 
     /// Adds an act that is newer than all others. Others are ignored, because they are known already.
-    mutating func add(_ act: OutgoingAct) {
+    mutating func add(_ act: OutboxEntry) {
         guard act.id > newest else { return }
         newest = act.id
         if !act.isByServer {
@@ -46,7 +46,7 @@ struct ActQueue: Sendable {
     }
 
     /// The oldest act in a range of ids for which a condition holds.
-    func first(after id: UInt64, upTo last: UInt64 = .max, where isWanted: (OutgoingAct) -> Bool) -> OutgoingAct? {
+    func first(after id: UInt64, upTo last: UInt64 = .max, where isWanted: (OutboxEntry) -> Bool) -> OutboxEntry? {
         var (low, high) = (0, order.count)
         while low < high {
             let middle = (low + high) / 2

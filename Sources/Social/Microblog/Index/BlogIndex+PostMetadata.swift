@@ -3,11 +3,11 @@ import TupleSpace
 /// What tuples say about posts. Anybody may write such tuples about any post, so only those of the post's author count for these functions.
 extension BlogIndex.State {
     /// Everything that the author says about a post; nil if that is nothing. The other functions are faster.
-    func claims(of id: UInt64) -> BlogIndex.Claims? { posts[id].flatMap { claims(of: id, by: $0.author) } }
+    func claims(of id: UInt64) -> BlogIndex.PostMetadata? { posts[id].flatMap { claims(of: id, by: $0.author) } }
 
     /// - author: the number of the post's author.
-    func claims(of id: UInt64, by author: Int32) -> BlogIndex.Claims? {
-        var (claims, isBlank) = (BlogIndex.Claims(), true)
+    func claims(of id: UInt64, by author: Int32) -> BlogIndex.PostMetadata? {
+        var (claims, isBlank) = (BlogIndex.PostMetadata(), true)
         marks.forEachClaim(by: author, on: id) { claim, value in
             isBlank = false
             switch claim {

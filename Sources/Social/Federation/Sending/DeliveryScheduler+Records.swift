@@ -4,7 +4,7 @@ import TupleSpace
 ///
 /// A record about a server and its late acts are always written together. The position of all others moves only in a write that has everything that is
 /// new, so whenever this server dies, the next one finds each act that is still owed.
-extension Courier {
+extension DeliveryScheduler {
     /// One write, and what the space has after it.
     struct Writing: Sendable {
         struct Change: Sendable {
@@ -155,7 +155,7 @@ extension Courier {
         guard !due.isEmpty else { return nil }
         var writing = Writing(deletions: Array(due))
         for act in due.compactMap({ acts[$0] }) {
-            var deletion = OutgoingAct(.delete, by: act.person, isByServer: true, object: act.object)
+            var deletion = OutboxEntry(.delete, by: act.person, isByServer: true, object: act.object)
             (deletion.to, deletion.isForFollowers) = (act.to, act.isForFollowers)
             let template = act.fields.prefix(3).map { TemplateField.literal($0) } + [.any, .any]
             writing.steps += [

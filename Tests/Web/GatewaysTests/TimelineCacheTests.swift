@@ -2,7 +2,7 @@ import Testing
 
 /// Servers keep what they made of a post for the next who ask. Nobody shall notice.
 @Suite("A timeline that was asked for before")
-struct AskedBeforeTests {
+struct TimelineCacheTests {
     private static let timeline = "/api/v1/timelines/public"
 
     /// Alice, an admin, and bob. Everybody has asked for the timeline, so that it is kept, and does so before and after each step.

@@ -8,12 +8,12 @@ import TupleJSON
 ///     while case .fetch(let fetch) = step { step = reception.resume(await client.get(fetch), known) }
 ///
 /// Nothing is fetched for a request that will be refused anyway.
-package struct Reception: Sendable {
+package struct InboxRequest: Sendable {
     package enum Step: Sendable {
         /// Fetch this, and call `resume`. There are at most `FederationLimits.fetchesPerActivity` of these.
         case fetch(Fetch)
         /// Apply this, then answer 202. If it cannot be applied in time, answer 503.
-        case apply(RemoteAct)
+        case apply(VerifiedActivity)
         /// Answer with this status. Nothing has to be done.
         case answer(Int)
     }
@@ -21,15 +21,15 @@ package struct Reception: Sendable {
     /// The purpose of the running fetch.
     private enum Stage {
         /// The key of the person who signed.
-        case signer(PersonSearch)
+        case signer(ActorResolver)
         /// The profile of a person who has proved to be the signer. If it cannot be fetched, the old one is still good.
-        case profile(PersonSearch, of: RemotePerson, RemoteAct.Deed)
+        case profile(ActorResolver, of: RemotePerson, VerifiedActivity.Deed)
         /// A note about which the activity proves nothing.
         case object(String, signer: RemotePerson)
         /// The author of such a note.
-        case author(PersonSearch, Note)
+        case author(ActorResolver, Note)
         /// The new account of a person.
-        case successor(PersonSearch, of: RemotePerson)
+        case successor(ActorResolver, of: RemotePerson)
         case done
     }
 
@@ -92,16 +92,16 @@ package struct Reception: Sendable {
         guard let signer else {
             // A stranger who passes on what others did could make this server fetch anything.
             if isForwarded { return .answer(202) }
-            return search(PersonSearch(id: activity.actor, keyID: signature.keyID, now: now), known) { .signer($0) }
+            return search(ActorResolver(id: activity.actor, keyID: signature.keyID, now: now), known) { .signer($0) }
         }
         if signature.isValid(for: request, by: signer.key, host: site.host) { return verified(signer, known) }
         // The person may have a new key.
         guard signer.fetched + FederationLimits.keyMilliseconds <= now else { return .answer(401) }
-        return search(PersonSearch(refreshing: signer, now: now), known) { .signer($0) }
+        return search(ActorResolver(refreshing: signer, now: now), known) { .signer($0) }
     }
 
     private mutating func search(
-        _ search: PersonSearch, _ known: some KnownState, _ stage: (PersonSearch) -> Stage
+        _ search: ActorResolver, _ known: some KnownState, _ stage: (ActorResolver) -> Stage
     ) -> Step {
         var search = search
         let step = search.begin()
@@ -138,7 +138,7 @@ package struct Reception: Sendable {
         }
     }
 
-    private mutating func resume(signer: PersonSearch, _ result: FetchResult, _ known: some KnownState) -> Step {
+    private mutating func resume(signer: ActorResolver, _ result: FetchResult, _ known: some KnownState) -> Step {
         var search = signer
         let step = search.resume(result)
         stage = .signer(search)
@@ -183,20 +183,20 @@ package struct Reception: Sendable {
             return fetch(Fetch(.document, id), known)
         case .successor(let id):
             // Even if the new account is known, it may have named the old one only now.
-            let new = known.person(id: id).map { PersonSearch(refreshing: $0, now: now) }
-            return search(new ?? PersonSearch(id: id, now: now), known) { .successor($0, of: signer) }
+            let new = known.person(id: id).map { ActorResolver(refreshing: $0, now: now) }
+            return search(new ?? ActorResolver(id: id, now: now), known) { .successor($0, of: signer) }
         case .deed(.changeProfile): return changeProfile(of: signer, to: activity.object, known)
         case .deed(.move(to: .here(let name))): return move(signer, to: .here(name), site.person(name))
         case .deed(let deed):
             guard deed.isShown, signer.fetched + FederationLimits.profileMilliseconds <= now else {
                 return apply(deed, by: signer)
             }
-            return search(PersonSearch(refreshing: signer, now: now), known) { .profile($0, of: signer, deed) }
+            return search(ActorResolver(refreshing: signer, now: now), known) { .profile($0, of: signer, deed) }
         }
     }
 
-    private mutating func apply(_ deed: RemoteAct.Deed, by person: RemotePerson) -> Step {
-        finish(.apply(RemoteAct(deed, by: person, id: activity?.id ?? "", digest: SHA256.hash(request.body))))
+    private mutating func apply(_ deed: VerifiedActivity.Deed, by person: RemotePerson) -> Step {
+        finish(.apply(VerifiedActivity(deed, by: person, id: activity?.id ?? "", digest: SHA256.hash(request.body))))
     }
 
     private mutating func changeProfile(
@@ -206,7 +206,7 @@ package struct Reception: Sendable {
         guard let user, FullName(person.name)?.user.lowercased() == user,
             var changed = RemotePerson(document, name: person.name, fetched: now), changed.id == person.id
         else {
-            return search(PersonSearch(refreshing: person, now: now), known) {
+            return search(ActorResolver(refreshing: person, now: now), known) {
                 .profile($0, of: person, .changeProfile)
             }
         }
@@ -216,7 +216,7 @@ package struct Reception: Sendable {
     }
 
     private mutating func resume(
-        profile: PersonSearch, of person: RemotePerson, _ deed: RemoteAct.Deed, _ result: FetchResult,
+        profile: ActorResolver, of person: RemotePerson, _ deed: VerifiedActivity.Deed, _ result: FetchResult,
         _ known: some KnownState
     ) -> Step {
         var search = profile
@@ -251,7 +251,7 @@ package struct Reception: Sendable {
                 RemoteURL.areOfOneHost(note.author, id), activity.type != "Announce" || note.isForAll
             else { return finish(.answer(202)) }
             guard let author = note.author == signer.id ? signer : known.person(id: note.author) else {
-                return search(PersonSearch(id: note.author, now: now), known) { .author($0, note) }
+                return search(ActorResolver(id: note.author, now: now), known) { .author($0, note) }
             }
             return apply(note, by: author, known)
         }
@@ -266,7 +266,7 @@ package struct Reception: Sendable {
     }
 
     private mutating func resume(
-        author: PersonSearch, of note: Note, _ result: FetchResult, _ known: some KnownState
+        author: ActorResolver, of note: Note, _ result: FetchResult, _ known: some KnownState
     ) -> Step {
         var search = author
         switch search.resume(result) {
@@ -299,7 +299,7 @@ package struct Reception: Sendable {
     }
 
     private mutating func resume(
-        successor: PersonSearch, of person: RemotePerson, _ result: FetchResult, _ known: some KnownState
+        successor: ActorResolver, of person: RemotePerson, _ result: FetchResult, _ known: some KnownState
     ) -> Step {
         var search = successor
         let step = search.resume(result)
@@ -317,7 +317,7 @@ package struct Reception: Sendable {
     }
 }
 
-extension RemoteAct.Deed {
+extension VerifiedActivity.Deed {
     /// Whether people here see the person because of this, so that the profile should not be old.
     fileprivate var isShown: Bool {
         switch self {

@@ -1,10 +1,10 @@
 import TupleJSON
 
 /// What an activity means here.
-enum Meaning {
+enum ActivityEffect {
     /// It concerns nobody here.
     case nothing
-    case deed(RemoteAct.Deed)
+    case deed(VerifiedActivity.Deed)
     /// The activity proves nothing about this object, so its own server must say what it is.
     case object(String)
     /// The person says that this is the new account. That account must say so, too.
@@ -15,7 +15,7 @@ enum Meaning {
 struct Interpreter<Known: KnownState> {
     let site: SiteAddress
     let known: Known
-    /// Whether this server has caught up with the cluster since the activity arrived: see `Reception.isUncertain`.
+    /// Whether this server has caught up with the cluster since the activity arrived: see `InboxRequest.isUncertain`.
     var isCurrent = false
     /// Milliseconds since 1970.
     var now = UInt64.max
@@ -23,7 +23,7 @@ struct Interpreter<Known: KnownState> {
     /// - Parameters:
     ///   - person: the person who did it; nil if nobody here knows this person. Then the activity may turn out to mean nothing.
     ///   - isForwarded: whether the request is signed by somebody else.
-    func meaning(of activity: IncomingActivity, by person: RemotePerson?, isForwarded: Bool) -> Meaning {
+    func meaning(of activity: IncomingActivity, by person: RemotePerson?, isForwarded: Bool) -> ActivityEffect {
         switch activity.type {
         case "Create", "Update": return meaning(ofNote: activity, by: person, isForwarded)
         case "Delete": return meaning(ofDeletion: activity, by: person, isForwarded)
@@ -46,7 +46,7 @@ struct Interpreter<Known: KnownState> {
     /// - isUndone: whether the person takes the deed back, which needs no permission.
     private func deed(
         of activity: IncomingActivity, by person: RemotePerson?, isUndone: Bool = false
-    ) -> RemoteAct.Deed? {
+    ) -> VerifiedActivity.Deed? {
         switch activity.type {
         case "Follow": return personHere(activity.objectID).map { .follow($0) }
         case "Block": return personHere(activity.objectID).map { .block($0) }
@@ -55,7 +55,7 @@ struct Interpreter<Known: KnownState> {
         }
     }
 
-    private func meaning(ofUndo activity: IncomingActivity, by person: RemotePerson?) -> Meaning {
+    private func meaning(ofUndo activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
         // Some servers send only the id of what is undone. Nobody here could find it by that.
         guard activity.object.string == nil, let undone = IncomingActivity(activity.object, within: activity.actor),
             undone.actor == activity.actor
@@ -75,7 +75,7 @@ struct Interpreter<Known: KnownState> {
         }
     }
 
-    private func isBlocked(_ deed: RemoteAct.Deed, by person: RemotePerson?) -> Bool {
+    private func isBlocked(_ deed: VerifiedActivity.Deed, by person: RemotePerson?) -> Bool {
         guard let person else { return false }
         switch deed {
         case .follow(let name): return known.isBlocked(person.name, name)
@@ -101,7 +101,7 @@ struct Interpreter<Known: KnownState> {
     }
 
     /// People here see what those whom they follow boost, whoever wrote it.
-    private func meaning(ofBoost activity: IncomingActivity, by person: RemotePerson?) -> Meaning {
+    private func meaning(ofBoost activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
         let id = activity.objectID
         guard let post = known.post(uri: id) else {
             return isFollowed(person) && known.allows(id) ? .object(id) : .nothing
@@ -134,7 +134,7 @@ struct Interpreter<Known: KnownState> {
         ["Accept", "Reject"].contains(activity.type) && site.follow(activity.objectID) != nil
     }
 
-    private func meaning(ofMove activity: IncomingActivity, by person: RemotePerson?) -> Meaning {
+    private func meaning(ofMove activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
         // Only those who move can say so, and only their followers need to know.
         guard let person, activity.objectID == activity.actor, known.isLinked(person.name),
             let target = activity.target, target != activity.actor
@@ -147,7 +147,7 @@ struct Interpreter<Known: KnownState> {
 
     // MARK: - Reports
 
-    private func meaning(ofReport activity: IncomingActivity) -> Meaning {
+    private func meaning(ofReport activity: IncomingActivity) -> ActivityEffect {
         guard !known.refusesReports(from: RemotePerson.host(of: activity.actor)) else { return .nothing }
         let objects = activity.objects.prefix(FederationLimits.reportedPosts + 1)
         let posts = objects.compactMap { known.post(uri: $0) }.filter { !$0.isRemote }
@@ -163,7 +163,9 @@ struct Interpreter<Known: KnownState> {
 
     // MARK: - Notes
 
-    private func meaning(ofNote activity: IncomingActivity, by person: RemotePerson?, _ isForwarded: Bool) -> Meaning {
+    private func meaning(ofNote activity: IncomingActivity, by person: RemotePerson?, _ isForwarded: Bool)
+        -> ActivityEffect
+    {
         if activity.type == "Update", activity.objectID == activity.actor {
             return !isForwarded && known.person(id: activity.actor) != nil ? .deed(.changeProfile) : .nothing
         }
@@ -183,7 +185,7 @@ struct Interpreter<Known: KnownState> {
 
     /// The meaning of a note that its author has created or changed.
     /// - Returns: nil if it concerns nobody here.
-    func deed(of note: Note, in activity: IncomingActivity, by person: RemotePerson?) -> RemoteAct.Deed? {
+    func deed(of note: Note, in activity: IncomingActivity, by person: RemotePerson?) -> VerifiedActivity.Deed? {
         if let post = known.post(uri: note.id), !post.isFetched || activity.type == "Update" {
             let isByAuthor = post.isRemote && person.map { $0.name == post.author } ?? true
             return isByAuthor && activity.type == "Update" ? .edit(note) : nil
@@ -208,7 +210,7 @@ struct Interpreter<Known: KnownState> {
 
     private func meaning(
         ofDeletion activity: IncomingActivity, by person: RemotePerson?, _ isForwarded: Bool
-    ) -> Meaning {
+    ) -> ActivityEffect {
         let isKnown = known.person(id: activity.actor) != nil
         // A deleted account's server tells everybody. Its key is gone already, so nothing could be checked about strangers.
         if activity.objectID == activity.actor {

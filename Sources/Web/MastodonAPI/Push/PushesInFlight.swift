@@ -1,7 +1,7 @@
 import Microblog
 
 /// The notifications that one server is sending, or watches another server send. It drops any others.
-struct PushesUnderWay: Sendable {
+struct PushesInFlight: Sendable {
     private static let limit = 20_000
     /// The maximum for one person, whose devices may not answer for hours.
     private static let limitForOne = 1_000

@@ -4,7 +4,7 @@ import TupleSpace
 ///
 /// The tuple is written in the same transaction as the action. It says only what happened. The document for other servers is made of the current
 /// data when it is sent.
-package struct OutgoingAct: Hashable, Sendable, Identifiable {
+package struct OutboxEntry: Hashable, Sendable, Identifiable {
     package enum Action: String, Sendable, CaseIterable {
         // The object is the post.
         case post, edit
@@ -110,7 +110,7 @@ package struct OutgoingAct: Hashable, Sendable, Identifiable {
 /// Decides which servers learn of an act. Its answers follow from the current followers, so nothing is stored for a server that does not answer.
 package protocol Recipients {
     /// The servers that must receive the act, by the hosts in the ids of their people.
-    func hosts(for act: OutgoingAct) -> Set<String>
+    func hosts(for act: OutboxEntry) -> Set<String>
     /// Whether one server must receive the act. This is cheaper than `hosts(for:)`.
-    func isRecipient(_ host: String, of act: OutgoingAct) -> Bool
+    func isRecipient(_ host: String, of act: OutboxEntry) -> Bool
 }

@@ -5,7 +5,7 @@ import TupleSpace
 ///
 /// The digest is that of the whole body, because some servers use one id for several activities. The mark is written in the same transaction as the
 /// effects of the activity.
-package enum ActivityMark {
+package enum SeenActivity {
     /// The result of a transaction that these functions made.
     package enum Outcome: Sendable {
         case applied

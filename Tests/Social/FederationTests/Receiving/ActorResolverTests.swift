@@ -4,7 +4,7 @@ import TupleJSON
 @testable import Federation
 
 @Suite("The search for a person")
-struct PersonSearchTests {
+struct ActorResolverTests {
     private static let bea = RemotePerson(
         id: "https://b.example/users/bea", name: "bea@b.example", inbox: "https://b.example/users/bea/inbox")
 
@@ -13,7 +13,7 @@ struct PersonSearchTests {
         case nobody, gone, silence
     }
 
-    private func run(_ search: PersonSearch, _ web: inout TestWeb) -> Outcome {
+    private func run(_ search: ActorResolver, _ web: inout TestWeb) -> Outcome {
         var search = search
         var step = search.begin()
         while case .fetch(let fetch) = step { step = search.resume(web.get(fetch)) }
@@ -29,15 +29,15 @@ struct PersonSearchTests {
         var web = TestWeb()
         web.add(Self.bea)
         let found = Outcome.found("bea@b.example", id: Self.bea.id)
-        #expect(run(PersonSearch(name: "@Bea@B.example", now: 1), &web) == .nobody)
-        #expect(run(PersonSearch(name: "@bea@B.example", now: 1), &web) == found && web.fetched.count == 3)
-        #expect(run(PersonSearch(id: Self.bea.id, now: 1), &web) == found && web.fetched.count == 5)
-        #expect(run(PersonSearch(id: Self.bea.id + "#main-key", now: 1), &web) == found)
-        #expect(run(PersonSearch(refreshing: Self.bea, now: 1), &web) == found && web.fetched.count == 8)
+        #expect(run(ActorResolver(name: "@Bea@B.example", now: 1), &web) == .nobody)
+        #expect(run(ActorResolver(name: "@bea@B.example", now: 1), &web) == found && web.fetched.count == 3)
+        #expect(run(ActorResolver(id: Self.bea.id, now: 1), &web) == found && web.fetched.count == 5)
+        #expect(run(ActorResolver(id: Self.bea.id + "#main-key", now: 1), &web) == found)
+        #expect(run(ActorResolver(refreshing: Self.bea, now: 1), &web) == found && web.fetched.count == 8)
         for name in ["bea", "", "bea@127.0.0.1", "bea@b.example/x"] {
-            #expect(run(PersonSearch(name: name, now: 1), &web) == .nobody)
+            #expect(run(ActorResolver(name: name, now: 1), &web) == .nobody)
         }
-        #expect(run(PersonSearch(id: "https://127.0.0.1/x", now: 1), &web) == .nobody && web.fetched.count == 8)
+        #expect(run(ActorResolver(id: "https://127.0.0.1/x", now: 1), &web) == .nobody && web.fetched.count == 8)
     }
 
     /// `ann@example.com` lives at `social.example.com`.
@@ -49,9 +49,9 @@ struct PersonSearchTests {
         web.name("ann@example.com", at: "social.example.com", id)
         web.name("ann@example.com", at: "example.com", id)
         let found = Outcome.found("ann@example.com", id: id)
-        #expect(run(PersonSearch(name: "ann@example.com", now: 1), &web) == found && web.fetched.count == 3)
-        #expect(run(PersonSearch(name: "ann@social.example.com", now: 1), &web) == found && web.fetched.count == 6)
-        #expect(run(PersonSearch(id: id, now: 1), &web) == found && web.fetched.count == 9)
+        #expect(run(ActorResolver(name: "ann@example.com", now: 1), &web) == found && web.fetched.count == 3)
+        #expect(run(ActorResolver(name: "ann@social.example.com", now: 1), &web) == found && web.fetched.count == 6)
+        #expect(run(ActorResolver(id: id, now: 1), &web) == found && web.fetched.count == 9)
     }
 
     @Test("no server can name the people of another one")
@@ -60,12 +60,12 @@ struct PersonSearchTests {
         web.add(Self.bea)
         // Evil claims that Bea is called evil@c.example, and that its own person is called bea@b.example.
         web.name("evil@c.example", at: "c.example", Self.bea.id)
-        #expect(run(PersonSearch(name: "evil@c.example", now: 1), &web) == .found("bea@b.example", id: Self.bea.id))
+        #expect(run(ActorResolver(name: "evil@c.example", now: 1), &web) == .found("bea@b.example", id: Self.bea.id))
         let evil = RemotePerson(id: "https://c.example/bea", name: "bea@c.example", inbox: "https://c.example/inbox")
         web.add(evil)
         web.name("bea@b.example", at: "c.example", evil.id)
-        #expect(run(PersonSearch(id: evil.id, now: 1), &web) == .nobody)
-        #expect(run(PersonSearch(name: "bea@c.example", now: 1), &web) == .nobody)
+        #expect(run(ActorResolver(id: evil.id, now: 1), &web) == .nobody)
+        #expect(run(ActorResolver(name: "bea@c.example", now: 1), &web) == .nobody)
     }
 
     @Test("a key that is a document of its own leads to its owner")
@@ -74,9 +74,9 @@ struct PersonSearchTests {
         web.add(Self.bea)
         let key = "\(Self.bea.id)/main-key"
         web[key] = #"{"id":"\#(Self.bea.id)","type":"Person","publicKey":{"id":"\#(key)","owner":"\#(Self.bea.id)"}}"#
-        #expect(run(PersonSearch(id: key, now: 1), &web) == .found("bea@b.example", id: Self.bea.id))
+        #expect(run(ActorResolver(id: key, now: 1), &web) == .found("bea@b.example", id: Self.bea.id))
         web[key] = #"{"id":"\#(key)","owner":"https://c.example/x"}"#
-        #expect(run(PersonSearch(id: key, now: 1), &web) == .nobody)
+        #expect(run(ActorResolver(id: key, now: 1), &web) == .nobody)
     }
 
     @Test("a document counts only at its own URL")
@@ -87,25 +87,25 @@ struct PersonSearchTests {
         let document = try #require(web.pages[Self.bea.id])
         web.pages["https://b.example/@bea"] = document
         #expect(
-            run(PersonSearch(id: "https://b.example/@bea", now: 1), &web) == .found("bea@b.example", id: Self.bea.id))
+            run(ActorResolver(id: "https://b.example/@bea", now: 1), &web) == .found("bea@b.example", id: Self.bea.id))
         guard case .found(let json, _) = document else { return }
         var redirected = web
         redirected.pages[Self.bea.id] = .found(json, url: "https://c.example/file")
-        #expect(run(PersonSearch(id: Self.bea.id, now: 1), &redirected) == .nobody)
+        #expect(run(ActorResolver(id: Self.bea.id, now: 1), &redirected) == .nobody)
         web.pages["https://c.example/file"] = .found(json, url: "https://c.example/file")
-        #expect(run(PersonSearch(id: "https://c.example/file", now: 1), &web) == .nobody)
+        #expect(run(ActorResolver(id: "https://c.example/file", now: 1), &web) == .nobody)
     }
 
     @Test("people who are gone differ from those who cannot be found now")
     func gone() {
         var web = TestWeb()
-        #expect(run(PersonSearch(id: Self.bea.id, now: 1), &web) == .nobody)
+        #expect(run(ActorResolver(id: Self.bea.id, now: 1), &web) == .nobody)
         web.pages[Self.bea.id] = .silence
-        #expect(run(PersonSearch(id: Self.bea.id, now: 1), &web) == .silence)
+        #expect(run(ActorResolver(id: Self.bea.id, now: 1), &web) == .silence)
         web.pages[Self.bea.id] = .gone
-        #expect(run(PersonSearch(id: Self.bea.id, now: 1), &web) == .gone)
+        #expect(run(ActorResolver(id: Self.bea.id, now: 1), &web) == .gone)
         web[Self.bea.id] = #"{"id":"\#(Self.bea.id)","type":"Tombstone"}"#
-        #expect(run(PersonSearch(id: Self.bea.id, now: 1), &web) == .gone)
+        #expect(run(ActorResolver(id: Self.bea.id, now: 1), &web) == .gone)
     }
 
     @Test("two servers that refer to each other get three requests")
@@ -115,6 +115,6 @@ struct PersonSearchTests {
             web["https://b.example/\(one)"] =
                 #"{"id":"https://b.example/\#(other)","type":"Person","owner":"https://b.example/\#(other)"}"#
         }
-        #expect(run(PersonSearch(id: "https://b.example/b", now: 1), &web) == .nobody && web.fetched.count == 3)
+        #expect(run(ActorResolver(id: "https://b.example/b", now: 1), &web) == .nobody && web.fetched.count == 3)
     }
 }

@@ -4,7 +4,7 @@ import TupleJSON
 ///
 /// The server in the person's id must give this full name, and the server in the full name must lead to this id. Mostly that is one server. But
 /// `ann@example.com` may live at `social.example.com`.
-package struct PersonSearch: Sendable {
+package struct ActorResolver: Sendable {
     package enum Step: Sendable {
         /// Fetch this, and call `resume`. There are at most three of these.
         case fetch(Fetch)

@@ -6,7 +6,7 @@ import Testing
 import TupleJSON
 
 @Suite("People elsewhere on pages")
-struct PeopleElsewhereTests {
+struct RemoteAccountPageTests {
     private static let page = "/@bea%40b.example"
     private static let person = "/users/bea%40b.example"
 

@@ -4,27 +4,27 @@ import Testing
 
 /// On a busy machine leaders are late and not dead.
 @Suite("Needless elections")
-struct PatienceTests {
+struct TimeoutFloorTests {
     @Test("Each needless election doubles the patience up to a limit, and quiet time takes it back")
     func doubles() {
         func at(_ minutes: UInt64) -> MonotonicTime { MonotonicTime(nanoseconds: minutes * 60_000_000_000) }
-        var patience = Patience()
-        patience.shrink(at: at(1))
-        #expect(patience.milliseconds == 0)
+        var timeoutFloor = TimeoutFloor()
+        timeoutFloor.shrink(at: at(1))
+        #expect(timeoutFloor.milliseconds == 0)
         var grown: [UInt64] = []
         for minute in 1...4 as ClosedRange<UInt64> {
-            patience.grow(beyond: max(150, patience.milliseconds), at: at(minute))
-            grown.append(patience.milliseconds)
+            timeoutFloor.grow(beyond: max(150, timeoutFloor.milliseconds), at: at(minute))
+            grown.append(timeoutFloor.milliseconds)
         }
         #expect(grown == [300, 600, 800, 800])
-        patience.shrink(at: at(13))
-        #expect(patience.milliseconds == 800)
-        patience.shrink(at: at(14))
-        #expect(patience.milliseconds == 400)
-        patience.shrink(at: at(34))
-        #expect(patience.milliseconds == 100)
-        patience.shrink(at: at(10_000))
-        #expect(patience.milliseconds == 0)
+        timeoutFloor.shrink(at: at(13))
+        #expect(timeoutFloor.milliseconds == 800)
+        timeoutFloor.shrink(at: at(14))
+        #expect(timeoutFloor.milliseconds == 400)
+        timeoutFloor.shrink(at: at(34))
+        #expect(timeoutFloor.milliseconds == 100)
+        timeoutFloor.shrink(at: at(10_000))
+        #expect(timeoutFloor.milliseconds == 0)
     }
 
     /// A follower hears nothing more of its leader and is elected; the leader's next word comes later.

@@ -5,7 +5,7 @@ import TupleSpace
 /// What somebody would try who wants more than their rights, by the tuplespace's own doors: nothing of the microblog's code stands there, only
 /// the policies.
 @Suite("Ways around rights")
-struct WaysAroundTests {
+struct PolicyBypassTests {
     private func expectRefused(
         _ comment: Comment, sourceLocation: SourceLocation = #_sourceLocation, _ body: () async throws -> Void
     ) async {
@@ -82,7 +82,7 @@ struct WaysAroundTests {
             }
             #expect((try? await mallory.take(id, from: "blog").tuple) == nil)
             #expect((try? await mallory.replace(id, in: "blog", with: forged)) == nil)
-            #expect((try? await mallory.renew(id, in: "blog", lease: .milliseconds(1)).isThere) != true)
+            #expect((try? await mallory.renew(id, in: "blog", lease: .milliseconds(1)).isPresent) != true)
             await expectRefused("a follow") {
                 _ = try await mallory.write(
                     Tuple([.string("follow"), .string("bob"), .string("mallory")]), to: "relations", key: nil)

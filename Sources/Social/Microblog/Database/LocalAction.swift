@@ -1,7 +1,7 @@
 import TupleSpace
 
 /// What a transaction does in public. If federation is on, the same transaction tells other servers: see `BlogIndex.State.acts`.
-indirect enum PublicDeed: Equatable, Sendable {
+indirect enum LocalAction: Equatable, Sendable {
     /// The transaction changes public data, but people elsewhere need not learn of it.
     case nothing
     /// The id of a new post may be known only within the transaction.
@@ -23,8 +23,8 @@ indirect enum PublicDeed: Equatable, Sendable {
     case changeProfile(of: AccountName)
     case suspend(AccountName)
     case deleteAccount(AccountName)
-    case undo(PublicDeed)
+    case undo(LocalAction)
 
     /// The deed of the transaction that this task runs; nil if the caller named none. A store in the tests reads it.
-    @TaskLocal static var current: PublicDeed?
+    @TaskLocal static var current: LocalAction?
 }

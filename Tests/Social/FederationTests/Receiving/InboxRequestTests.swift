@@ -7,7 +7,7 @@ import TupleJSON
 @testable import Federation
 
 @Suite("Requests to an inbox")
-struct ReceptionTests {
+struct InboxRequestTests {
     private static let (now, ada, bea) = (TestInbox.now, TestInbox.ada, TestInbox.bea)
 
     private static func person(_ user: String, at host: String, key: SigningKey) -> RemotePerson {

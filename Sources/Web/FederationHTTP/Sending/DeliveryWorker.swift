@@ -10,7 +10,7 @@ enum DeliveryLimits {
     /// Requests to the inboxes of one server. It gets only acts about follows at the same time.
     static let connections = 8
     /// Errands that may be under way at the same time. There are more than requests, because those that take long let others begin.
-    static let errands = 2_000
+    static let tasks = 2_000
     /// How often a document is tried that this server cannot make now, for example because the cluster has no leader.
     static let documentTries = 5
     /// How long a request may still take when this server stops.
@@ -19,8 +19,8 @@ enum DeliveryLimits {
     static let mentions = 20
 }
 
-/// Does the errands of a `Courier`: sends activities, and fetches people again.
-struct ErrandRunner: Sendable {
+/// Does the errands of a `DeliveryScheduler`: sends activities, and fetches people again.
+struct DeliveryWorker: Sendable {
     let microblog: Microblog
     let site: SiteAddress
     let http: OutgoingHTTP
@@ -31,8 +31,8 @@ struct ErrandRunner: Sendable {
 
     private var federation: FederationService { microblog.federation }
 
-    func run(_ errand: Courier.Errand) async -> Courier.Outcome {
-        switch errand {
+    func run(_ task: DeliveryScheduler.DeliveryTask) async -> DeliveryScheduler.Outcome {
+        switch task {
         case .deliver(let act, let host): await deliver(act, to: host)
         case .refresh(let act, let host): await refresh(federation.addressees(of: act, at: host))
         }
@@ -40,7 +40,7 @@ struct ErrandRunner: Sendable {
 
     // MARK: - Sending
 
-    private func deliver(_ act: OutgoingAct, to host: String) async -> Courier.Outcome {
+    private func deliver(_ act: OutboxEntry, to host: String) async -> DeliveryScheduler.Outcome {
         let signed: (document: [UInt8], signer: RequestSigner)?
         // The reason is not the other server, so its later acts need not wait.
         do { signed = try await prepare(act) } catch { return .answered(status: 500) }
@@ -48,7 +48,7 @@ struct ErrandRunner: Sendable {
         let inboxes = Set(people.map { $0.sharedInbox ?? $0.inbox }).compactMap { OutgoingURL(written: $0) }
             .filter { !federation.isBlocked(host: $0.host) }
         guard let (document, signer) = signed, !inboxes.isEmpty else { return .nothing }
-        return await withTaskGroup(of: Courier.Outcome.self) { group in
+        return await withTaskGroup(of: DeliveryScheduler.Outcome.self) { group in
             for inbox in inboxes { group.addTask { await send(document, to: inbox, signer) } }
             let outcome = await group.reduce(.nothing) { $0.severity > $1.severity ? $0 : $1 }
             if outcome.isRefusal { refusals.note(host, .rejected) }
@@ -58,7 +58,7 @@ struct ErrandRunner: Sendable {
 
     /// Tries again for some seconds if this server cannot read its data, or has no key yet.
     /// - Returns: nil if there is nothing to send.
-    private func prepare(_ act: OutgoingAct) async throws -> (document: [UInt8], signer: RequestSigner)? {
+    private func prepare(_ act: OutboxEntry) async throws -> (document: [UInt8], signer: RequestSigner)? {
         var tries = 1
         while true {
             do {
@@ -74,8 +74,10 @@ struct ErrandRunner: Sendable {
         }
     }
 
-    private func send(_ document: [UInt8], to inbox: OutgoingURL, _ signer: RequestSigner) async -> Courier.Outcome {
-        await turns.run(inbox.host) { () -> (result: Courier.Outcome, hasAnswered: Bool?) in
+    private func send(_ document: [UInt8], to inbox: OutgoingURL, _ signer: RequestSigner) async
+        -> DeliveryScheduler.Outcome
+    {
+        await turns.run(inbox.host) { () -> (result: DeliveryScheduler.Outcome, hasAnswered: Bool?) in
             let headers = [
                 (name: "Content-Type", value: Documents.mediaType), ("Accept", Documents.mediaType),
                 ("User-Agent", site.agent),
@@ -91,10 +93,10 @@ struct ErrandRunner: Sendable {
     // MARK: - People
 
     /// Fetches people again, because an inbox has moved or somebody is gone.
-    private func refresh(_ people: [RemotePerson]) async -> Courier.Outcome {
-        var outcome = Courier.Outcome.refreshed
+    private func refresh(_ people: [RemotePerson]) async -> DeliveryScheduler.Outcome {
+        var outcome = DeliveryScheduler.Outcome.refreshed
         for person in people {
-            let found = await client.find(PersonSearch(refreshing: person, now: microblog.clock.now), at: site)
+            let found = await client.find(ActorResolver(refreshing: person, now: microblog.clock.now), at: site)
             if found.isSilent { outcome = .silence }
             do {
                 // Some servers answer 404 for a while. That does not mean that the person is gone.
@@ -112,7 +114,7 @@ struct ErrandRunner: Sendable {
     }
 }
 
-extension Courier.Outcome {
+extension DeliveryScheduler.Outcome {
     /// Whether the server does not want this. Other errors say that it is busy, or that an inbox has moved.
     fileprivate var isRefusal: Bool {
         switch self {

@@ -5,13 +5,13 @@ import TupleSpace
 ///
 /// Each server gets its acts one at a time, in the order of their ids. Only follows of different people, and the answers to them, may go together.
 /// Nothing is kept for an act that a silent server must receive later: the position in its record and `Recipients` say so.
-package struct Courier: Sendable {
+package struct DeliveryScheduler: Sendable {
     /// Something that has to be done with another server. There is at most one for each server at a time, one more for a late act, and some for
     /// follows.
-    package enum Errand: Hashable, Sendable {
-        case deliver(OutgoingAct, to: String)
+    package enum DeliveryTask: Hashable, Sendable {
+        case deliver(OutboxEntry, to: String)
         /// Fetch the addressed people of this server again, because an inbox has moved or a person is gone.
-        case refresh(OutgoingAct, at: String)
+        case refresh(OutboxEntry, at: String)
 
         package var host: String {
             switch self {
@@ -19,7 +19,7 @@ package struct Courier: Sendable {
             }
         }
 
-        var act: OutgoingAct {
+        var act: OutboxEntry {
             switch self {
             case .deliver(let act, _), .refresh(let act, _): act
             }
@@ -37,7 +37,7 @@ package struct Courier: Sendable {
         case refreshed
     }
 
-    var acts = ActQueue()
+    var acts = OutboxQueue()
     /// The servers that have something to receive, or a record.
     var hosts: [String: HostProgress] = [:]
     /// The newest act whose recipients are known.
@@ -62,7 +62,7 @@ package struct Courier: Sendable {
     /// - Parameters:
     ///   - acts: all acts that exist, in any order.
     ///   - hosts, late: the records of the courier before this one.
-    package init(_ acts: [OutgoingAct], _ hosts: [HostRecord], _ late: [LateRecord]) {
+    package init(_ acts: [OutboxEntry], _ hosts: [HostRecord], _ late: [LateRecord]) {
         position = hosts.first { $0.host == HostRecord.others }?.sent ?? 0
         assigned = position
         for act in acts.sorted(by: { $0.id < $1.id }) { add(act) }
@@ -76,7 +76,7 @@ package struct Courier: Sendable {
     // MARK: - News
 
     /// An act was written. Acts must come in the order of their ids.
-    package mutating func add(_ act: OutgoingAct) {
+    package mutating func add(_ act: OutboxEntry) {
         acts.add(act)
         if act.action == .deleting { deletions.add(act) }
     }
@@ -99,7 +99,7 @@ package struct Courier: Sendable {
 
     /// The errands that can begin now. Each is returned once, until `finish` is called.
     /// - now: milliseconds since 1970.
-    package mutating func begin(at now: UInt64, _ recipients: some Recipients) -> [Errand] {
+    package mutating func begin(at now: UInt64, _ recipients: some Recipients) -> [DeliveryTask] {
         assign(at: now, recipients)
         deletions.limit(at: now)
         if now >= alarm {
@@ -108,7 +108,7 @@ package struct Courier: Sendable {
         }
         let names = ready.sorted()
         ready.removeAll(keepingCapacity: true)
-        return names.flatMap { errands(for: $0, at: now, recipients) }
+        return names.flatMap { tasks(for: $0, at: now, recipients) }
     }
 
     /// Finds out who must receive the newest acts. That may be thousands of people, so it is asked once for each act.
@@ -124,36 +124,38 @@ package struct Courier: Sendable {
         assigned = max(assigned, acts.newest)
     }
 
-    private mutating func errands(for name: String, at now: UInt64, _ recipients: some Recipients) -> [Errand] {
+    private mutating func tasks(for name: String, at now: UInt64, _ recipients: some Recipients) -> [DeliveryTask] {
         guard var host = hosts[name] else { return [] }
         defer { hosts[name] = host }
-        var errands: [Errand] = []
+        var tasks: [DeliveryTask] = []
         if host.late.contains(where: { acts[$0.act] == nil }) {
             host.late.removeAll { acts[$0.act] == nil }
             isChanged = true
         }
-        if host.attempt?.isUnderWay != true {
+        if host.attempt?.isInFlight != true {
             if now >= host.record.nextTry, let act = nextAct(for: &host, at: now, recipients) {
-                errands.append(Self.begin(act, &host.attempt, at: name))
-            } else if host.isBehind, host.attempt?.isUnderWay != true {
+                tasks.append(Self.begin(act, &host.attempt, at: name))
+            } else if host.isBehind, host.attempt?.isInFlight != true {
                 alarm = min(alarm, host.record.nextTry)
             }
         }
-        errands += follows(for: name, &host)
-        if host.lateAttempt?.isUnderWay != true, !host.isSilent, let (act, time) = nextLate(of: host, at: now) {
+        tasks += follows(for: name, &host)
+        if host.lateAttempt?.isInFlight != true, !host.isSilent, let (act, time) = nextLate(of: host, at: now) {
             if time <= now {
-                errands.append(Self.begin(act, &host.lateAttempt, at: name))
+                tasks.append(Self.begin(act, &host.lateAttempt, at: name))
             } else {
                 alarm = min(alarm, time)
             }
         }
-        return errands
+        return tasks
     }
 
-    private static func begin(_ act: OutgoingAct, _ attempt: inout HostProgress.Attempt?, at host: String) -> Errand {
+    private static func begin(_ act: OutboxEntry, _ attempt: inout HostProgress.Attempt?, at host: String)
+        -> DeliveryTask
+    {
         var next = HostProgress.Attempt(act: act.id)
         if let attempt, attempt.act == act.id { next = attempt }
-        next.isUnderWay = true
+        next.isInFlight = true
         attempt = next
         return next.needsRefresh ? .refresh(act, at: host) : .deliver(act, to: host)
     }
@@ -161,7 +163,7 @@ package struct Courier: Sendable {
     /// The act that the server receives next in its turn; nil if there is none, or if it must wait.
     private mutating func nextAct(
         for host: inout HostProgress, at now: UInt64, _ recipients: some Recipients
-    ) -> OutgoingAct? {
+    ) -> OutboxEntry? {
         while true {
             while let first = host.queue.first, acts[first] == nil { host.settle(first) }
             if host.queue.isEmpty, host.isBehind {
@@ -170,7 +172,7 @@ package struct Courier: Sendable {
                 isChanged = true
             }
             // A companion of the last act may still be under way.
-            guard host.attempt?.isUnderWay != true else { return nil }
+            guard host.attempt?.isInFlight != true else { return nil }
             guard let act = host.queue.first.flatMap({ acts[$0] }) else { return nil }
             // An edit or deletion must not overtake the post. And if a deletion may still be undone, it is not certain yet what must be sent.
             let earlier = host.late.last { acts[$0.act]?.object == act.object }
@@ -199,19 +201,19 @@ package struct Courier: Sendable {
     /// Begins further acts about follows beside the one that is under way. A thousand people of one server may follow somebody within a minute. Or
     /// somebody moves there whom thousands here follow. Later posts would otherwise wait for all of them. All other acts wait: a post must not arrive before
     /// the answer that makes somebody a follower.
-    private func follows(for name: String, _ host: inout HostProgress) -> [Errand] {
-        guard let first = host.attempt, first.isUnderWay, !first.needsRefresh, !host.isSilent,
+    private func follows(for name: String, _ host: inout HostProgress) -> [DeliveryTask] {
+        guard let first = host.attempt, first.isInFlight, !first.needsRefresh, !host.isSilent,
             acts[first.act]?.isAboutFollow == true
         else { return [] }
-        var (errands, people): ([Errand], Set<[String]>) = ([], [])
+        var (tasks, people): ([DeliveryTask], Set<[String]>) = ([], [])
         for id in host.queue.prefix(FederationLimits.followsAtOnce) {
             // What concerns the same two people must arrive in its order.
             guard let act = acts[id], act.isAboutFollow, people.insert([act.person] + act.to).inserted,
                 !host.late.contains(where: { acts[$0.act]?.object == act.object })
             else { break }
-            if id != first.act, host.beginCompanion(id) { errands.append(.deliver(act, to: name)) }
+            if id != first.act, host.beginCompanion(id) { tasks.append(.deliver(act, to: name)) }
         }
-        return errands
+        return tasks
     }
 
     /// Lets later acts overtake this one.
@@ -230,9 +232,9 @@ package struct Courier: Sendable {
     }
 
     /// The late act that is due first, and when. Of several acts about one post, only the oldest can be sent.
-    private func nextLate(of host: HostProgress, at now: UInt64) -> (OutgoingAct, UInt64)? {
+    private func nextLate(of host: HostProgress, at now: UInt64) -> (OutboxEntry, UInt64)? {
         var objects: Set<UInt64> = []
-        let first = host.late.compactMap { record -> (OutgoingAct, UInt64)? in
+        let first = host.late.compactMap { record -> (OutboxEntry, UInt64)? in
             guard let act = acts[record.act], objects.insert(act.object).inserted else { return nil }
             // A deletion is certain only after it is recorded, which takes a moment longer.
             let certain = deletions.time(of: act.object).map { max($0, now + 1_000) } ?? 0
@@ -278,11 +280,11 @@ package struct Courier: Sendable {
         }
     }
 
-    package mutating func finish(_ errand: Errand, _ outcome: Outcome, at now: UInt64) {
-        guard var host = hosts[errand.host] else { return }
-        let id = errand.act.id
-        if var attempt = host.attempt, attempt.isUnderWay, attempt.act == id {
-            attempt.isUnderWay = false
+    package mutating func finish(_ task: DeliveryTask, _ outcome: Outcome, at now: UInt64) {
+        guard var host = hosts[task.host] else { return }
+        let id = task.act.id
+        if var attempt = host.attempt, attempt.isInFlight, attempt.act == id {
+            attempt.isInFlight = false
             if attempt.needsRefresh, outcome != .silence {
                 (attempt.needsRefresh, attempt.isRefreshed) = (false, true)
                 host.attempt = attempt
@@ -290,8 +292,8 @@ package struct Courier: Sendable {
                 host.attempt = attempt
                 finish(&host, attempt, outcome, at: now)
             }
-        } else if var attempt = host.lateAttempt, attempt.isUnderWay, attempt.act == id {
-            attempt.isUnderWay = false
+        } else if var attempt = host.lateAttempt, attempt.isInFlight, attempt.act == id {
+            attempt.isInFlight = false
             if attempt.needsRefresh, outcome != .silence {
                 (attempt.needsRefresh, attempt.isRefreshed) = (false, true)
                 host.lateAttempt = attempt
@@ -299,13 +301,13 @@ package struct Courier: Sendable {
                 host.lateAttempt = attempt
                 finishLate(&host, attempt, outcome, at: now)
             }
-        } else if host.companions[id] == .underWay {
+        } else if host.companions[id] == .inFlight {
             let verdict = Self.verdict(outcome, HostProgress.Attempt(act: id))
             hasSent = hasSent || verdict.isSettled
             host.finishCompanion(id, isSettled: verdict.isSettled)
         }
-        hosts[errand.host] = host
-        ready.insert(errand.host)
+        hosts[task.host] = host
+        ready.insert(task.host)
         isChanged = true
     }
 

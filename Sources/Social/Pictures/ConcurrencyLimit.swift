@@ -1,7 +1,7 @@
 import Synchronization
 
 /// Runs a few operations at the same time. The others wait, in the order in which they came.
-public final class Turns: Sendable {
+public final class ConcurrencyLimit: Sendable {
     private struct State {
         var free: Int
         var waiting: [CheckedContinuation<Bool, Never>] = []

@@ -4,9 +4,9 @@ import Synchronization
 import TupleSpace
 
 /// Finds people and posts at other servers, because somebody here looks for them or reads them.
-final class PeerFinder: Sendable {
+final class RemoteResolver: Sendable {
     /// How long somebody waits for a search, and for a page that can be shown without the answer, too.
-    private static let patience = (search: Duration.seconds(9), page: Duration.milliseconds(1_800))
+    private static let timeout = (search: Duration.seconds(9), page: Duration.milliseconds(1_800))
 
     private let microblog: Microblog
     private let client: FederationClient
@@ -33,7 +33,7 @@ final class PeerFinder: Sendable {
         guard let site = await site() else { return .silence }
         // A search that takes longer goes on. So the person is there when somebody tries again.
         let search = Task { await find(address, at: site) }
-        return await search.value(within: Self.patience.search) ?? .silence
+        return await search.value(within: Self.timeout.search) ?? .silence
     }
 
     private func find(_ address: RemoteAddress, at site: SiteAddress) async -> RemoteFinding {
@@ -53,7 +53,7 @@ final class PeerFinder: Sendable {
 
     func refresh(_ person: RemotePerson) async {
         guard let site = await site() else { return }
-        _ = await beginRefresh(person, at: site)?.value(within: Self.patience.page)
+        _ = await beginRefresh(person, at: site)?.value(within: Self.timeout.page)
     }
 
     func completeThread(around post: TupleID) async {
@@ -67,7 +67,7 @@ final class PeerFinder: Sendable {
             await above?.value
             await below?.value
         }
-        _ = await both.value(within: Self.patience.page)
+        _ = await both.value(within: Self.timeout.page)
     }
 
     // MARK: - In the background
@@ -81,7 +81,7 @@ final class PeerFinder: Sendable {
 
     @discardableResult
     private func beginFetch(
-        _ place: NotesSearch.Place, of uri: String, at site: SiteAddress
+        _ place: ThreadResolver.Place, of uri: String, at site: SiteAddress
     ) -> Task<Void, Never>? {
         let direction = if case .above = place { "above" } else { "below" }
         return background.begin("\(direction) \(uri)", at: RemotePerson.host(of: uri)) { [self] in
@@ -95,7 +95,7 @@ final class PeerFinder: Sendable {
             var person = person
             // People who were stored by an earlier release have no outbox.
             if person.outbox == nil || person.fetched + FederationLimits.profileMilliseconds <= microblog.clock.now {
-                let found = await client.find(PersonSearch(refreshing: person, now: microblog.clock.now), at: site)
+                let found = await client.find(ActorResolver(refreshing: person, now: microblog.clock.now), at: site)
                 if found.isSilent { return false }
                 if found.isGone { try? await federation.forget(person.id) }
                 guard let changed = found.person else { return true }
@@ -107,8 +107,8 @@ final class PeerFinder: Sendable {
     }
 
     /// - Returns: whether the other server answered.
-    private func fetch(_ place: NotesSearch.Place, at site: SiteAddress) async -> Bool {
-        switch await client.find(NotesSearch(place, now: microblog.clock.now), at: site) {
+    private func fetch(_ place: ThreadResolver.Place, at site: SiteAddress) async -> Bool {
+        switch await client.find(ThreadResolver(place, now: microblog.clock.now), at: site) {
         case .found(let notes):
             if !notes.isEmpty { _ = try? await federation.store(notes) }
             return true
@@ -120,13 +120,13 @@ final class PeerFinder: Sendable {
 
 /// Lets the microblog use a finder while this server runs. The finder has the microblog, so neither would ever be freed otherwise.
 final class OpenFinder: RemoteFinder {
-    private let finder: Mutex<PeerFinder?>
+    private let finder: Mutex<RemoteResolver?>
 
-    init(_ finder: PeerFinder) { self.finder = Mutex(finder) }
+    init(_ finder: RemoteResolver) { self.finder = Mutex(finder) }
 
     func close() { finder.withLock { $0 = nil } }
 
-    private var open: PeerFinder? { finder.withLock { $0 } }
+    private var open: RemoteResolver? { finder.withLock { $0 } }
 
     func find(_ address: RemoteAddress) async -> RemoteFinding { await open?.find(address) ?? .silence }
     func refresh(_ person: RemotePerson) async { await open?.refresh(person) }

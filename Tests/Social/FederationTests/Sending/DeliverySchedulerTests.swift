@@ -4,7 +4,7 @@ import TupleSpace
 @testable import Federation
 
 @Suite("The courier")
-struct CourierTests {
+struct DeliverySchedulerTests {
     private static let minute: UInt64 = 60_000
     private static let start: UInt64 = 1_797_753_600_000
 
@@ -15,8 +15,8 @@ struct CourierTests {
 
         init(_ names: Set<String>) { self.names = names }
 
-        func hosts(for act: OutgoingAct) -> Set<String> { names }
-        func isRecipient(_ host: String, of act: OutgoingAct) -> Bool {
+        func hosts(for act: OutboxEntry) -> Set<String> { names }
+        func isRecipient(_ host: String, of act: OutboxEntry) -> Bool {
             questions += 1
             return names.contains(host)
         }
@@ -24,25 +24,26 @@ struct CourierTests {
 
     private func id(_ number: Int, at time: UInt64 = start) -> UInt64 { time << 16 + UInt64(number) }
 
-    private func act(_ number: Int, _ action: OutgoingAct.Action = .post, of object: Int? = nil) -> OutgoingAct {
-        OutgoingAct(action, by: "ada", isByServer: true, id: id(number), object: UInt64(object ?? number))
+    private func act(_ number: Int, _ action: OutboxEntry.Action = .post, of object: Int? = nil) -> OutboxEntry {
+        OutboxEntry(action, by: "ada", isByServer: true, id: id(number), object: UInt64(object ?? number))
     }
 
     /// The numbers of the acts that begin, by server.
-    private func begin(_ courier: inout Courier, at time: UInt64, _ to: Everybody) -> [String: [Int]] {
+    private func begin(_ scheduler: inout DeliveryScheduler, at time: UInt64, _ to: Everybody) -> [String: [Int]] {
         var begun: [String: [Int]] = [:]
-        for errand in courier.begin(at: time, to) {
-            let number = Int(errand.act.id - id(0))
-            if case .refresh = errand { begun[errand.host, default: []].append(-number) }
-            if case .deliver = errand { begun[errand.host, default: []].append(number) }
+        for task in scheduler.begin(at: time, to) {
+            let number = Int(task.act.id - id(0))
+            if case .refresh = task { begun[task.host, default: []].append(-number) }
+            if case .deliver = task { begun[task.host, default: []].append(number) }
         }
         return begun
     }
 
-    private func finish(_ courier: inout Courier, _ number: Int, _ host: String, _ status: Int, at time: UInt64 = start)
-    {
-        let act = courier.acts[id(number)] ?? act(number)
-        courier.finish(.deliver(act, to: host), status == 0 ? .silence : .answered(status: status), at: time)
+    private func finish(
+        _ scheduler: inout DeliveryScheduler, _ number: Int, _ host: String, _ status: Int, at time: UInt64 = start
+    ) {
+        let act = scheduler.acts[id(number)] ?? act(number)
+        scheduler.finish(.deliver(act, to: host), status == 0 ? .silence : .answered(status: status), at: time)
     }
 
     /// What the space has after the steps.
@@ -83,9 +84,9 @@ struct CourierTests {
         func record(_ host: String) -> HostRecord? { hosts.first { $0.host == host } }
     }
 
-    private func record(_ courier: inout Courier, _ space: inout Space, at time: UInt64 = start) {
-        space.apply(courier.record(at: time))
-        courier.recorded(true)
+    private func record(_ scheduler: inout DeliveryScheduler, _ space: inout Space, at time: UInt64 = start) {
+        space.apply(scheduler.record(at: time))
+        scheduler.recorded(true)
     }
 
     // MARK: - Order
@@ -93,56 +94,56 @@ struct CourierTests {
     @Test("each server gets its acts one at a time, in their order")
     func order() {
         let to = Everybody(["b", "c"])
-        var courier = Courier([act(2), act(1)], [], [])
-        #expect(courier.nextTime(to) == 0)
-        #expect(begin(&courier, at: Self.start, to) == ["b": [1], "c": [1]])
-        #expect(begin(&courier, at: Self.start, to).isEmpty)
-        courier.add(act(3))
-        courier.add(act(3))
-        finish(&courier, 1, "c", 202)
-        #expect(begin(&courier, at: Self.start, to) == ["c": [2]])
-        finish(&courier, 2, "c", 400)
-        finish(&courier, 1, "b", 200)
-        #expect(begin(&courier, at: Self.start, to) == ["b": [2], "c": [3]])
-        courier.finish(.deliver(act(2), to: "b"), .nothing, at: Self.start)
-        #expect(begin(&courier, at: Self.start, to) == ["b": [3]])
+        var scheduler = DeliveryScheduler([act(2), act(1)], [], [])
+        #expect(scheduler.nextTime(to) == 0)
+        #expect(begin(&scheduler, at: Self.start, to) == ["b": [1], "c": [1]])
+        #expect(begin(&scheduler, at: Self.start, to).isEmpty)
+        scheduler.add(act(3))
+        scheduler.add(act(3))
+        finish(&scheduler, 1, "c", 202)
+        #expect(begin(&scheduler, at: Self.start, to) == ["c": [2]])
+        finish(&scheduler, 2, "c", 400)
+        finish(&scheduler, 1, "b", 200)
+        #expect(begin(&scheduler, at: Self.start, to) == ["b": [2], "c": [3]])
+        scheduler.finish(.deliver(act(2), to: "b"), .nothing, at: Self.start)
+        #expect(begin(&scheduler, at: Self.start, to) == ["b": [3]])
     }
 
     @Test("if all servers have everything, one record says so")
     func records() {
         let to = Everybody(["b", "c"])
-        var (courier, space) = (Courier([act(1)], [], []), Space())
-        _ = begin(&courier, at: Self.start, to)
-        record(&courier, &space)
+        var (scheduler, space) = (DeliveryScheduler([act(1)], [], []), Space())
+        _ = begin(&scheduler, at: Self.start, to)
+        record(&scheduler, &space)
         #expect(space.writes == 0)
-        finish(&courier, 1, "b", 202)
-        record(&courier, &space)
+        finish(&scheduler, 1, "b", 202)
+        record(&scheduler, &space)
         #expect(space.record("b")?.sent == id(1) && space.record("c") == nil)
-        finish(&courier, 1, "c", 202)
-        record(&courier, &space)
+        finish(&scheduler, 1, "c", 202)
+        record(&scheduler, &space)
         #expect(space.hosts.map(\.host) == [HostRecord.others] && space.hosts[0].sent == id(1) && space.writes == 2)
-        #expect(courier.nextTime(to) == 0 && begin(&courier, at: Self.start, to).isEmpty)
-        record(&courier, &space)
-        #expect(courier.nextTime(to) == nil && space.writes == 2)
-        space.apply(courier.settle(to))
+        #expect(scheduler.nextTime(to) == 0 && begin(&scheduler, at: Self.start, to).isEmpty)
+        record(&scheduler, &space)
+        #expect(scheduler.nextTime(to) == nil && space.writes == 2)
+        space.apply(scheduler.settle(to))
         #expect(space.settled == SettledRecord(act: id(1), nextTry: 0) && space.hosts.count == 1)
         // The next courier has nothing to do, and does not even ask who the recipients were.
-        var next = Courier([act(1)], space.hosts, space.late)
+        var next = DeliveryScheduler([act(1)], space.hosts, space.late)
         #expect(begin(&next, at: Self.start, to).isEmpty && to.questions == 0)
     }
 
     @Test("a write that failed is repeated, with what is new")
     func failedWrites() {
         let to = Everybody(["b", "c"])
-        var (courier, space) = (Courier([act(1), act(2)], [], []), Space())
-        _ = begin(&courier, at: Self.start, to)
-        finish(&courier, 1, "b", 202)
+        var (scheduler, space) = (DeliveryScheduler([act(1), act(2)], [], []), Space())
+        _ = begin(&scheduler, at: Self.start, to)
+        finish(&scheduler, 1, "b", 202)
         // The first write is done, but the answer is lost.
-        space.apply(courier.record(at: Self.start))
-        #expect(courier.record(at: Self.start).isEmpty)
-        finish(&courier, 1, "c", 0)
-        courier.recorded(false)
-        record(&courier, &space)
+        space.apply(scheduler.record(at: Self.start))
+        #expect(scheduler.record(at: Self.start).isEmpty)
+        finish(&scheduler, 1, "c", 0)
+        scheduler.recorded(false)
+        record(&scheduler, &space)
         // Everybody but c has what is before the second act.
         #expect(space.record("c")?.sent == id(1) - 1 && space.record("")?.sent == id(2) - 1 && space.hosts.count == 2)
     }
@@ -152,35 +153,35 @@ struct CourierTests {
     @Test("a server that does not answer is tried at longer and longer intervals, and then gets everything")
     func silence() {
         let to = Everybody(["b"])
-        var (courier, space, now) = (Courier([act(1)], [], []), Space(), Self.start)
+        var (scheduler, space, now) = (DeliveryScheduler([act(1)], [], []), Space(), Self.start)
         var pauses: [Double] = []
         for _ in 1...10 {
-            #expect(begin(&courier, at: now, to) == ["b": [1]])
-            finish(&courier, 1, "b", 0, at: now)
-            record(&courier, &space, at: now)
-            #expect(begin(&courier, at: now, to).isEmpty)
-            let next = courier.nextTime(to) ?? 0
+            #expect(begin(&scheduler, at: now, to) == ["b": [1]])
+            finish(&scheduler, 1, "b", 0, at: now)
+            record(&scheduler, &space, at: now)
+            #expect(begin(&scheduler, at: now, to).isEmpty)
+            let next = scheduler.nextTime(to) ?? 0
             pauses.append(Double(next - now) / Double(Self.minute))
-            #expect(begin(&courier, at: next - 1, to).isEmpty)
+            #expect(begin(&scheduler, at: next - 1, to).isEmpty)
             now = next
         }
         for (pause, expected) in zip(pauses, [1.0, 3, 9, 27, 81, 243, 360, 360, 360, 360]) {
             #expect((0.79...1.21).contains(pause / expected), "\(pauses)")
         }
-        for number in 2...200 { courier.add(act(number)) }
-        #expect(courier.hosts["b"]?.queue == [id(1)])
+        for number in 2...200 { scheduler.add(act(number)) }
+        #expect(scheduler.hosts["b"]?.queue == [id(1)])
         for number in 1...200 {
-            #expect(begin(&courier, at: now, to) == ["b": [number]])
-            finish(&courier, number, "b", 202, at: now)
+            #expect(begin(&scheduler, at: now, to) == ["b": [number]])
+            finish(&scheduler, number, "b", 202, at: now)
             if number == 100 {
                 // Another server goes on from here.
-                record(&courier, &space, at: now)
-                courier = Courier((1...200).map { act($0) }, space.hosts, space.late)
+                record(&scheduler, &space, at: now)
+                scheduler = DeliveryScheduler((1...200).map { act($0) }, space.hosts, space.late)
             }
         }
-        #expect(begin(&courier, at: now, to).isEmpty)
-        record(&courier, &space, at: now)
-        #expect(space.hosts.map(\.host) == [HostRecord.others] && courier.hosts.isEmpty)
+        #expect(begin(&scheduler, at: now, to).isEmpty)
+        record(&scheduler, &space, at: now)
+        #expect(space.hosts.map(\.host) == [HostRecord.others] && scheduler.hosts.isEmpty)
     }
 
     @Test("after a week, a silent server gets one try a day")
@@ -194,11 +195,11 @@ struct CourierTests {
     @Test("a silent server that sends something is tried at once, but not more than once a minute")
     func heard() {
         let to = Everybody(["b"])
-        var (courier, space) = (Courier([act(1)], [], []), Space())
-        _ = begin(&courier, at: Self.start, to)
-        finish(&courier, 1, "b", 0)
-        record(&courier, &space)
-        var other = Courier([act(1)], space.hosts, [])
+        var (scheduler, space) = (DeliveryScheduler([act(1)], [], []), Space())
+        _ = begin(&scheduler, at: Self.start, to)
+        finish(&scheduler, 1, "b", 0)
+        record(&scheduler, &space)
+        var other = DeliveryScheduler([act(1)], space.hosts, [])
         #expect(begin(&other, at: Self.start + 1, to).isEmpty)
         other.hear(from: "b")
         #expect(begin(&other, at: Self.start + 1, to) == ["b": [1]])
@@ -216,17 +217,17 @@ struct CourierTests {
     @Test("1,000 silent servers need no memory and no question for each act")
     func manySilent() {
         let to = Everybody(Set((1...1_000).map { "dead\($0)" }))
-        var courier = Courier([act(1)], [], [])
-        for host in begin(&courier, at: Self.start, to).keys.sorted() { finish(&courier, 1, host, 0) }
-        _ = begin(&courier, at: Self.start, to)
+        var scheduler = DeliveryScheduler([act(1)], [], [])
+        for host in begin(&scheduler, at: Self.start, to).keys.sorted() { finish(&scheduler, 1, host, 0) }
+        _ = begin(&scheduler, at: Self.start, to)
         for number in 2...300 {
-            courier.add(act(number))
-            #expect(begin(&courier, at: Self.start, to).isEmpty)
+            scheduler.add(act(number))
+            #expect(begin(&scheduler, at: Self.start, to).isEmpty)
         }
-        #expect(courier.hosts.values.allSatisfy { $0.queue.count == 1 } && to.questions == 0)
+        #expect(scheduler.hosts.values.allSatisfy { $0.queue.count == 1 } && to.questions == 0)
         var (space, writes) = (Space(), 0)
-        while courier.isChanged {
-            record(&courier, &space)
+        while scheduler.isChanged {
+            record(&scheduler, &space)
             writes += 1
         }
         #expect(space.hosts.count == 1_001 && space.record("")?.sent == id(300) && (3...5).contains(writes))
@@ -238,78 +239,78 @@ struct CourierTests {
     func late() throws {
         let to = Everybody(["b"])
         let acts = [act(1), act(2, .edit, of: 1), act(3), act(4, .delete, of: 1)]
-        var (courier, space) = (Courier(acts, [], []), Space())
-        #expect(begin(&courier, at: Self.start, to) == ["b": [1]])
-        finish(&courier, 1, "b", 500)
-        #expect(begin(&courier, at: Self.start, to) == ["b": [3]])
-        finish(&courier, 3, "b", 202)
-        #expect(begin(&courier, at: Self.start, to).isEmpty)
-        record(&courier, &space)
+        var (scheduler, space) = (DeliveryScheduler(acts, [], []), Space())
+        #expect(begin(&scheduler, at: Self.start, to) == ["b": [1]])
+        finish(&scheduler, 1, "b", 500)
+        #expect(begin(&scheduler, at: Self.start, to) == ["b": [3]])
+        finish(&scheduler, 3, "b", 202)
+        #expect(begin(&scheduler, at: Self.start, to).isEmpty)
+        record(&scheduler, &space)
         #expect(space.late.map(\.act) == [1, 2, 4].map { id($0) } && space.hosts.map(\.host) == [HostRecord.others])
         // Another server goes on.
-        courier = Courier(acts, space.hosts, space.late)
-        #expect(begin(&courier, at: Self.start, to).isEmpty)
-        var now = try #require(courier.nextDue)
-        #expect(now <= Self.start + Self.minute * 5 / 4 && begin(&courier, at: now, to) == ["b": [1]])
-        finish(&courier, 1, "b", 401, at: now)
-        #expect(begin(&courier, at: now, to).isEmpty)
+        scheduler = DeliveryScheduler(acts, space.hosts, space.late)
+        #expect(begin(&scheduler, at: Self.start, to).isEmpty)
+        var now = try #require(scheduler.nextDue)
+        #expect(now <= Self.start + Self.minute * 5 / 4 && begin(&scheduler, at: now, to) == ["b": [1]])
+        finish(&scheduler, 1, "b", 401, at: now)
+        #expect(begin(&scheduler, at: now, to).isEmpty)
         now += Self.minute * 4
         for number in [1, 2, 4] {
-            #expect(begin(&courier, at: now, to) == ["b": [number]])
-            finish(&courier, number, "b", 202, at: now)
+            #expect(begin(&scheduler, at: now, to) == ["b": [number]])
+            finish(&scheduler, number, "b", 202, at: now)
         }
-        record(&courier, &space, at: now)
-        #expect(space.late.isEmpty && begin(&courier, at: now, to).isEmpty)
+        record(&scheduler, &space, at: now)
+        #expect(space.late.isEmpty && begin(&scheduler, at: now, to).isEmpty)
     }
 
     @Test("behind a proxy, a server that is down gets its acts in order later, and none stops the others for ever")
     func downBehindProxy() {
         let to = Everybody(["b"])
-        var (courier, now) = (Courier([act(1), act(2)], [], []), Self.start)
+        var (scheduler, now) = (DeliveryScheduler([act(1), act(2)], [], []), Self.start)
         for _ in 1...6 {
-            #expect(begin(&courier, at: now, to) == ["b": [1]])
-            finish(&courier, 1, "b", 502, at: now)
-            #expect(begin(&courier, at: now, to).isEmpty && courier.hosts["b"]?.late.isEmpty == true)
-            now = courier.nextDue ?? 0
+            #expect(begin(&scheduler, at: now, to) == ["b": [1]])
+            finish(&scheduler, 1, "b", 502, at: now)
+            #expect(begin(&scheduler, at: now, to).isEmpty && scheduler.hosts["b"]?.late.isEmpty == true)
+            now = scheduler.nextDue ?? 0
         }
-        var other = courier
+        var other = scheduler
         for number in 1...2 {
             #expect(begin(&other, at: now, to) == ["b": [number]])
             finish(&other, number, "b", 202, at: now)
         }
-        #expect(begin(&courier, at: now, to) == ["b": [1]])
-        finish(&courier, 1, "b", 502, at: now)
-        #expect(begin(&courier, at: now, to) == ["b": [2]])
+        #expect(begin(&scheduler, at: now, to) == ["b": [1]])
+        finish(&scheduler, 1, "b", 502, at: now)
+        #expect(begin(&scheduler, at: now, to) == ["b": [2]])
     }
 
     @Test("a server that refuses everything counts as silent")
     func refusing() {
         let to = Everybody(["b"])
         let count = FederationLimits.latePerHost + 1
-        var courier = Courier((1...count + 1).map { act($0) }, [], [])
+        var scheduler = DeliveryScheduler((1...count + 1).map { act($0) }, [], [])
         for number in 1...count {
-            #expect(begin(&courier, at: Self.start, to) == ["b": [number]])
-            finish(&courier, number, "b", 500)
+            #expect(begin(&scheduler, at: Self.start, to) == ["b": [number]])
+            finish(&scheduler, number, "b", 500)
         }
-        #expect(begin(&courier, at: Self.start, to).isEmpty && courier.hosts["b"]?.isSilent == true)
-        #expect(courier.hosts["b"]?.late.count == FederationLimits.latePerHost)
+        #expect(begin(&scheduler, at: Self.start, to).isEmpty && scheduler.hosts["b"]?.isSilent == true)
+        #expect(scheduler.hosts["b"]?.late.count == FederationLimits.latePerHost)
     }
 
     @Test("if an inbox has moved, the people are fetched again, once")
     func moved() {
         let to = Everybody(["b"])
-        var courier = Courier([act(1), act(2)], [], [])
-        _ = begin(&courier, at: Self.start, to)
-        finish(&courier, 1, "b", 404)
-        #expect(begin(&courier, at: Self.start, to) == ["b": [-1]])
-        courier.finish(.refresh(act(1), at: "b"), .silence, at: Self.start)
-        #expect(begin(&courier, at: Self.start, to).isEmpty)
+        var scheduler = DeliveryScheduler([act(1), act(2)], [], [])
+        _ = begin(&scheduler, at: Self.start, to)
+        finish(&scheduler, 1, "b", 404)
+        #expect(begin(&scheduler, at: Self.start, to) == ["b": [-1]])
+        scheduler.finish(.refresh(act(1), at: "b"), .silence, at: Self.start)
+        #expect(begin(&scheduler, at: Self.start, to).isEmpty)
         let later = Self.start + 2 * Self.minute
-        #expect(begin(&courier, at: later, to) == ["b": [-1]])
-        courier.finish(.refresh(act(1), at: "b"), .refreshed, at: later)
-        #expect(begin(&courier, at: later, to) == ["b": [1]])
-        finish(&courier, 1, "b", 410, at: later)
-        #expect(begin(&courier, at: later, to) == ["b": [2]])
+        #expect(begin(&scheduler, at: later, to) == ["b": [-1]])
+        scheduler.finish(.refresh(act(1), at: "b"), .refreshed, at: later)
+        #expect(begin(&scheduler, at: later, to) == ["b": [1]])
+        finish(&scheduler, 1, "b", 410, at: later)
+        #expect(begin(&scheduler, at: later, to) == ["b": [2]])
     }
 
     // MARK: - Deletions and limits
@@ -317,24 +318,24 @@ struct CourierTests {
     @Test("a deletion is sent after a minute, unless it is undone")
     func deletions() {
         let to = Everybody(["b"])
-        var courier = Courier([act(1, .deleting, of: 7), act(2, .deleting, of: 8)], [], [])
-        #expect(begin(&courier, at: Self.start, to).isEmpty && courier.record(at: Self.start).isEmpty)
-        #expect(courier.nextTime(to) == Self.start + Self.minute)
-        courier.remove(id(2))
-        let steps = courier.record(at: Self.start + Self.minute)
-        let deletion = OutgoingAct(.delete, by: "ada", isByServer: true, object: 7)
+        var scheduler = DeliveryScheduler([act(1, .deleting, of: 7), act(2, .deleting, of: 8)], [], [])
+        #expect(begin(&scheduler, at: Self.start, to).isEmpty && scheduler.record(at: Self.start).isEmpty)
+        #expect(scheduler.nextTime(to) == Self.start + Self.minute)
+        scheduler.remove(id(2))
+        let steps = scheduler.record(at: Self.start + Self.minute)
+        let deletion = OutboxEntry(.delete, by: "ada", isByServer: true, object: 7)
         #expect(steps.count == 2 && steps.last == deletion.step())
         guard case .take(FederationSpaces.out, let template)? = steps.first else {
             Issue.record("\(steps)")
             return
         }
         #expect(template.fields[2] == .plain(.literal(.int(7))))
-        courier.recorded(true)
-        #expect(courier.nextTime(to) == nil)
+        scheduler.recorded(true)
+        #expect(scheduler.nextTime(to) == nil)
         // A wrong clock may have moved ids ahead, and a new sender may find a deletion before its position.
         var position = HostRecord(host: HostRecord.others)
         position.sent = id(9)
-        var next = Courier([act(1, .deleting, of: 7)], [position], [])
+        var next = DeliveryScheduler([act(1, .deleting, of: 7)], [position], [])
         _ = begin(&next, at: Self.start - 1_000_000, to)
         #expect(next.nextDue == Self.start - 1_000_000 + Self.minute)
     }
@@ -344,12 +345,12 @@ struct CourierTests {
         let to = Everybody(["b"])
         var acts = (1...700).map { act($0) }
         for place in acts.indices where place % 100 != 0 { acts[place].isByServer = false }
-        let courier = Courier(acts, [], [])
-        let kept = acts.filter { courier.acts[$0.id] != nil }
+        let scheduler = DeliveryScheduler(acts, [], [])
+        let kept = acts.filter { scheduler.acts[$0.id] != nil }
         #expect(kept.count == FederationLimits.actsPerHour + 7 && kept.last?.isByServer == true)
         // People bring lists of those whom they follow.
         for place in acts.indices { (acts[place].isByServer, acts[place].action) = (false, .follow) }
-        let follows = Courier(acts, [], [])
+        let follows = DeliveryScheduler(acts, [], [])
         #expect(acts.allSatisfy { follows.acts[$0.id] != nil })
         _ = to
     }
@@ -357,11 +358,11 @@ struct CourierTests {
     @Test("an act whose lease has ended is left out")
     func removed() {
         let to = Everybody(["b"])
-        var courier = Courier((1...3).map { act($0) }, [], [])
-        _ = begin(&courier, at: Self.start, to)
-        courier.remove(id(1))
-        courier.remove(id(2))
-        finish(&courier, 1, "b", 0)
-        #expect(begin(&courier, at: Self.start + 2 * Self.minute, to) == ["b": [3]])
+        var scheduler = DeliveryScheduler((1...3).map { act($0) }, [], [])
+        _ = begin(&scheduler, at: Self.start, to)
+        scheduler.remove(id(1))
+        scheduler.remove(id(2))
+        finish(&scheduler, 1, "b", 0)
+        #expect(begin(&scheduler, at: Self.start + 2 * Self.minute, to) == ["b": [3]])
     }
 }

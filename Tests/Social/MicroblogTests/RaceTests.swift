@@ -5,7 +5,7 @@ import TupleSpace
 
 /// What is looked at may be over when something is done about it. Then it is not done.
 @Suite("At the same moment")
-struct SameMomentTests {
+struct RaceTests {
     private func tokens(_ test: TestMicroblog) async throws -> [TokenRecord] {
         try await test.store.acting(as: .operator).tokens().tokens
     }

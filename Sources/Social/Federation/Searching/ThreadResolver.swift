@@ -4,7 +4,7 @@ import TupleJSON
 ///
 /// Other servers may answer anything, so each note is believed only if its own server has it, each address is asked once, and the number of fetches
 /// is limited.
-package struct NotesSearch: DocumentSearch {
+package struct ThreadResolver: DocumentSearch {
     package enum Place: Sendable {
         /// The post with this id and those above it, up to the first one that is known here.
         case above(String)

@@ -5,7 +5,7 @@ import TupleJSON
 
 /// Threads and outboxes, in the shapes that real servers write.
 @Suite("The search for several posts")
-struct NotesSearchTests {
+struct ThreadResolverTests {
     private static func person(_ user: String, _ host: String) -> RemotePerson {
         let id = "https://\(host)/users/\(user)"
         var person = RemotePerson(id: id, name: "\(user)@\(host)", inbox: "\(id)/inbox")
@@ -39,8 +39,8 @@ struct NotesSearchTests {
         init(_ texts: [String]?, _ fetches: Int) { (self.texts, self.fetches) = (texts, fetches) }
     }
 
-    private func find(_ place: NotesSearch.Place, _ web: TestWeb, known: [String] = []) throws -> Result {
-        var (web, state, search) = (web, TestState(), NotesSearch(place, now: 1))
+    private func find(_ place: ThreadResolver.Place, _ web: TestWeb, known: [String] = []) throws -> Result {
+        var (web, state, search) = (web, TestState(), ThreadResolver(place, now: 1))
         state.people = [Self.bea, Self.carl]
         for uri in known { state.posts[uri] = KnownPost(id: 1, author: "bea@b.example", isForAll: true) }
         var (step, fetches) = (search.begin(state), 0)
