@@ -107,7 +107,7 @@ struct FirstAccountTests {
         try await test.microblog.site.change("board", .isPrivate(true), by: "a test")
         await test.store.pass(milliseconds: Self.minute)
         let last = try await test.raw(BlogSpaces.server).write(Tuple([.int(1)]), to: BlogSpaces.topics, key: nil)
-        await test.microblog.index.progress.wait(for: last.position, in: BlogSpaces.topics)
+        await test.microblog.index.wait(for: last.position)
         #expect(test.microblog.index.read { $0.isPrivate(topic: "board") })
     }
 

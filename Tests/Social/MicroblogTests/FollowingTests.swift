@@ -11,12 +11,28 @@ private struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
         /// The next stream of posts begins too far back.
         let hasForgotten = Mutex(false)
         let isGone = Mutex(false)
-        /// How many of the index's next streams are refused as `busy`.
-        let busyStreams = Mutex(0)
+        /// Whether change feeds fail instead of returning events.
+        let overflows = Mutex(false)
+        /// Runs once, between the opening of a feed and the loading of its state.
+        let whileLoading = Mutex<(@Sendable () async -> Void)?>(nil)
         /// What a question is answered that needs all that the cluster has, and how often it was.
         let trouble = Mutex<(code: Failure.Code?, count: Int)>((nil, 0))
         /// The next question for what was changed since some time is not answered.
         let hidesChanges = Mutex(false)
+    }
+
+    private struct Feed: ChangeFeed {
+        let base: any ChangeFeed
+        let counter: Counter
+
+        func next() async throws(Failure) -> EventBatch? {
+            let batch = try await base.next()
+            if counter.isGone.withLock({ $0 }) { throw Failure(.noLeader, "the cluster is gone") }
+            if counter.overflows.withLock({ $0 }) { throw Failure(.positionGone, "read too slowly") }
+            return batch
+        }
+
+        func requestProgress(to position: Position) { base.requestProgress(to: position) }
     }
 
     private let store: any SharedTupleStore
@@ -35,16 +51,18 @@ private struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
         InterruptingStore(store, store.acting(as: credential), counter)
     }
 
+    func follow(_ spaces: [String]) async throws(Failure) -> (state: StateMachine, feed: any ChangeFeed) {
+        if counter.isGone.withLock({ $0 }) { throw Failure(.noLeader, "the cluster is gone") }
+        let (state, feed) = try await base.changeSource().follow(spaces)
+        counter.loads.withLock { $0 += 1 }
+        await counter.whileLoading.withLock { $0.take() }?()
+        return (state, Feed(base: feed, counter: counter))
+    }
+
     func events(
         matching template: Template?, in space: String, after position: Position?
     ) async throws(Failure) -> EventStream {
         if counter.isGone.withLock({ $0 }) { throw Failure(.noLeader, "the cluster is gone") }
-        let isBusy = counter.busyStreams.withLock { left in
-            guard template == nil, left > 0 else { return false }
-            left -= 1
-            return true
-        }
-        if isBusy { throw Failure(.busy, "too many subscriptions") }
         let hasForgotten = counter.hasForgotten.withLock { hasForgotten in
             defer { if template != nil { hasForgotten = false } }
             return hasForgotten && template != nil
@@ -70,7 +88,6 @@ private struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
             return consistency == .linearizable ? trouble.code : nil
         }
         if let trouble { throw Failure(trouble, "this server does not have everything") }
-        if case .readAll("accounts", _, _) = query { counter.loads.withLock { $0 += 1 } }
         if case .readAll("relations", _, let page) = query, page.after != nil {
             let isHidden = counter.hidesChanges.withLock { isHidden in
                 defer { isHidden = false }
@@ -84,35 +101,78 @@ private struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
 
 @Suite("What a server derives")
 struct FollowingTests {
-    @Test("goes on where a stream ended, and is not made anew")
-    func interrupted() async throws {
-        let store = InterruptingStore(InMemoryTupleStore())
-        let blog = Microblog(store: store)
-        let following = Task { await blog.run() }
-        defer { following.cancel() }
-        try await eventually("the index is there") { blog.index.isReady }
-        for number in 1...5 {
-            _ = try await store.write(Post.tuple(user: "a", topic: "t", message: "\(number)"), to: "blog", key: nil)
-            // One by one, so that each comes in a stream of its own.
-            try await eventually("post \(number) is in it") { blog.accounts.counts(of: "a").posts == number }
-        }
-        #expect(store.loads == 1)
+    private static func post(_ message: String, _ store: any TupleStore) async throws -> WriteResult {
+        try await store.write(Post.tuple(user: "a", topic: "t", message: message), to: "blog", key: nil)
     }
 
-    @Test("is not made anew because a busy server refuses a stream for a moment")
-    func busy() async throws {
+    @Test("is loaded once, and gets the changes that were made during the load")
+    func changedWhileLoading() async throws {
         let store = InterruptingStore(InMemoryTupleStore())
+        let deleted = try await Self.post("deleted", store).id
+        store.counter.whileLoading.withLock {
+            $0 = {
+                do {
+                    _ = try await store.take(deleted, from: "blog")
+                    for message in ["one", "two"] { _ = try await Self.post(message, store) }
+                } catch { Issue.record(error) }
+            }
+        }
         let blog = Microblog(store: store)
         let following = Task { await blog.index.follow(store) }
         defer { following.cancel() }
         try await eventually("the index is there") { blog.index.isReady }
-        // The stream of posts ends after the first one, and the second one needs a new stream.
-        store.counter.busyStreams.withLock { $0 = 1 }
-        for number in 1...2 {
-            _ = try await store.write(Post.tuple(user: "a", topic: "t", message: "\(number)"), to: "blog", key: nil)
-            try await eventually("post \(number) is in it") { blog.accounts.counts(of: "a").posts == number }
+        try await blog.database.catchUp(.local)
+        #expect(blog.accounts.counts(of: "a").posts == 2 && store.loads == 1)
+    }
+
+    @Test("reaches the position of a change in a space that it does not index")
+    func otherSpace() async throws {
+        try await TestMicroblog.use { test in
+            let written = try await test.raw("bob").write(Tuple([.int(1)]), to: "jobs", key: nil)
+            await test.microblog.index.wait(for: written.position)
+            #expect(test.microblog.index.hasReached(written.position))
         }
-        #expect(store.loads == 1 && store.counter.busyStreams.withLock { $0 } == 0)
+    }
+
+    @Test("is rebuilt after its feed overflows, with pauses, and reports the cause")
+    func overflow() async throws {
+        let store = InterruptingStore(InMemoryTupleStore())
+        let blog = Microblog(store: store)
+        let (failures, failure) = AsyncStream.makeStream(of: Failure.Code.self)
+        let following = Task { await blog.index.follow(store) { failure.yield($0.code) } }
+        defer { following.cancel() }
+        try await eventually("the index is there") { blog.index.isReady }
+        store.counter.overflows.withLock { $0 = true }
+        let began = ContinuousClock.now
+        var posts = 0
+        try await eventually("it was rebuilt twice") {
+            _ = try await Self.post("more", store)
+            posts += 1
+            return store.loads >= 3
+        }
+        // The pauses are 200 and 400 ms, or up to a quarter less.
+        #expect(ContinuousClock.now - began >= .milliseconds(450))
+        #expect(await failures.first { _ in true } == .positionGone)
+        store.counter.overflows.withLock { $0 = false }
+        try await eventually("no post is missing") { blog.accounts.counts(of: "a").posts == posts }
+    }
+
+    @Test("keeps callers waiting during a rebuild, but only until a timeout", arguments: [true, false])
+    func waitingForRebuild(isRebuilt: Bool) async throws {
+        let (store, progress) = (InMemoryTupleStore(), IndexProgress())
+        let (state, feed) = try await store.follow(["blog"])
+        progress.begin(at: state.lastPosition, following: feed, isComplete: true)
+        let position = try await Self.post("one", store).position
+        progress.interrupt(timeout: isRebuilt ? .seconds(600) : .milliseconds(10))
+        let waiting = Task {
+            await progress.wait(for: position)
+            return progress.hasReached(position)
+        }
+        if isRebuilt {
+            for _ in 0..<100 { await Task.yield() }
+            progress.begin(at: position, following: feed, isComplete: true)
+        }
+        #expect(await waiting.value == isRebuilt)
     }
 
     @Test("is shown as it was while it cannot be made anew")
@@ -186,10 +246,9 @@ struct FollowingTests {
             let (store, bob) = (LateStore(test.store, late: BlogSpaces.posts), try await test.signIn("bob"))
             let other = Microblog(store: store)
             try await test.following(other, store) {
-                // It looks for the newest posts by two questions, and once more when it has heard nothing for a while.
-                store.gate.close(forQuestions: 3)
+                store.gate.closeUntilAwaited()
                 let post = try await test.microblog.posts.post(.init(message: "hi"), as: bob)
-                _ = try await other.timelines.catchUp(.linearizable)
+                try await other.database.catchUp(.linearizable)
                 #expect(other.index.read { $0.posts[post.rawValue] != nil })
             }
         }

@@ -51,16 +51,15 @@ struct HiddenPostTests {
             let other = Microblog(store: store)
             try await test.following(other, store) {
                 #expect(try await other.posts.usualVisibility(answering: nil, as: carol) == .public)
-                store.gate.open(false)
+                store.gate.closeUntilAwaited()
                 var draft = Draft(message: "@carol hello")
                 draft.visibility = .direct
                 let post = try await blog.posts.post(draft, as: bob)
-                await expectProblem(.notFound) {
-                    _ = try await other.posts.usualVisibility(answering: post, as: carol)
-                }
-                store.gate.open(true)
-                try await eventually("it has heard of it") { other.index.read { $0.isPresent(post.rawValue) } }
+                #expect(other.index.read { !$0.isPresent(post.rawValue) })
                 #expect(try await other.posts.usualVisibility(answering: post, as: carol) == .direct)
+                await expectProblem(.notFound) {
+                    _ = try await other.posts.usualVisibility(answering: TupleID(post.rawValue + 99), as: carol)
+                }
             }
         }
     }

@@ -17,9 +17,7 @@ struct IndexLoaderTests {
 
         mutating func add(account name: AccountName, _ id: UInt64) {
             let fields: [Value] = [.string(name.key), .name(name), .string("user"), .string("active"), .map([])]
-            let stored = StoredTuple(id: TupleID(id), tuple: Tuple(fields))
-            loader.add(account: stored)
-            followed.add(stored)
+            add(Tuple(fields), id, in: BlogSpaces.accounts)
         }
 
         mutating func add(_ tuple: Tuple, _ id: UInt64, in space: String) {

@@ -1,30 +1,43 @@
 import Synchronization
 import TupleSpace
 
-/// A store that tells what happens in one of its spaces only when it is let.
+/// A store whose change feed stops before each change in one space while a gate is closed.
 struct LateStore: SharedTupleStore, TupleStoreWrapper {
     final class Gate: Sendable {
-        private let isOpen = Mutex(true)
-        private let questions = Mutex<Int?>(nil)
+        private enum State { case open, closed, closedUntilAwaited }
 
-        func open(_ isOpen: Bool) { self.isOpen.withLock { $0 = isOpen } }
+        private let state = Mutex(State.open)
 
-        /// Closes it until the server has asked the store so often.
-        func close(forQuestions count: Int) {
-            questions.withLock { $0 = count }
-            open(false)
-        }
+        func open(_ isOpen: Bool) { state.withLock { $0 = isOpen ? .open : .closed } }
 
-        fileprivate func ask() {
-            let isLast = questions.withLock { questions in
-                questions = questions.map { $0 - 1 }
-                return questions == 0
+        /// Closes the gate until somebody waits for the index.
+        func closeUntilAwaited() { state.withLock { $0 = .closedUntilAwaited } }
+
+        fileprivate func noteWaiter() { state.withLock { if $0 == .closedUntilAwaited { $0 = .open } } }
+
+        /// - Returns: false if the task is cancelled.
+        fileprivate func pass() async -> Bool {
+            while state.withLock({ $0 != .open }) {
+                guard (try? await Task.sleep(for: .milliseconds(1))) != nil else { return false }
             }
-            if isLast { open(true) }
+            return true
+        }
+    }
+
+    private struct Feed: ChangeFeed {
+        let base: any ChangeFeed
+        let space: String
+        let gate: Gate
+
+        func next() async throws(Failure) -> EventBatch? {
+            guard let batch = try await base.next() else { return nil }
+            guard batch.events.contains(where: { $0.space == space }) else { return batch }
+            return await gate.pass() ? batch : nil
         }
 
-        fileprivate func pass() async throws {
-            while !isOpen.withLock({ $0 }) { try await Task.sleep(for: .milliseconds(1)) }
+        func requestProgress(to position: Position) {
+            gate.noteWaiter()
+            base.requestProgress(to: position)
         }
     }
 
@@ -41,27 +54,8 @@ struct LateStore: SharedTupleStore, TupleStoreWrapper {
 
     func acting(as credential: Credential) -> any TupleStore { Self(whole, whole.acting(as: credential), space, gate) }
 
-    func ask(_ query: Query, consistency: Consistency) async throws(Failure) -> (reply: Reply, position: Position) {
-        gate.ask()
-        return try await base.ask(query, consistency: consistency)
-    }
-
-    func events(
-        matching template: Template?, in space: String, after position: Position?
-    ) async throws(Failure) -> EventStream {
-        let stream = try await base.events(matching: template, in: space, after: position)
-        guard space == self.space else { return stream }
-        let (late, source) = EventStream.makeStream()
-        let telling = Task { [gate] in
-            do {
-                for try await batch in stream {
-                    try await gate.pass()
-                    source.yield(batch)
-                }
-                source.finish()
-            } catch { source.finish(throwing: error) }
-        }
-        source.onTermination = { _ in telling.cancel() }
-        return late
+    func follow(_ spaces: [String]) async throws(Failure) -> (state: StateMachine, feed: any ChangeFeed) {
+        let (state, feed) = try await base.changeSource().follow(spaces)
+        return (state, Feed(base: feed, space: space, gate: gate))
     }
 }

@@ -307,14 +307,15 @@ struct NotificationTests {
             let store = LateStore(test.store, late: BlogSpaces.own)
             let other = Microblog(store: store)
             try await test.following(other, store) {
+                let earlier = try await blog.posts.post(.init(message: "hello"), as: bob)
+                try await other.database.catchUp(.local)
+                #expect(other.timelines.isAtHome(earlier, by: "bob", for: "carol"))
                 store.gate.open(false)
                 try await blog.relationships.relate("bob", .mute, true, as: carol)
                 let post = try await blog.posts.post(.init(message: "hi"), as: bob)
+                #expect(other.index.read { $0.posts[post.rawValue] == nil }, "the post does not overtake the mute")
+                store.gate.open(true)
                 try await eventually("it is there") { other.index.read { $0.posts[post.rawValue] != nil } }
-                #expect(other.timelines.isAtHome(post, by: "bob", for: "carol"))
-                // It asks for seven kinds of tuples, and for all of them once more when it has heard nothing for a while.
-                store.gate.close(forQuestions: 8)
-                await other.notifications.waitForPost(of: post, by: "bob")
                 #expect(!other.timelines.isAtHome(post, by: "bob", for: "carol"))
             }
         }

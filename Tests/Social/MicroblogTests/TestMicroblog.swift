@@ -49,8 +49,11 @@ struct TestMicroblog {
     ) async throws {
         let following = Task { await blog.index.follow(late ?? store) }
         defer { following.cancel() }
-        try await eventually("the other index is there") { blog.index.isReady }
+        // An index that followed before is ready at once, but out of date.
+        try await eventually("the other index follows the log") { blog.index.progress.isFollowing }
         try await body()
+        following.cancel()
+        await following.value
     }
 
     func signIn(_ name: AccountName) async throws -> SignedInUser {

@@ -148,7 +148,7 @@ final class BreakableStore: SharedTupleStore, TupleStoreWrapper {
 }
 
 /// A store that does nothing but fail.
-struct FailingStore: SharedTupleStore {
+struct FailingStore: SharedTupleStore, ChangeSource {
     var code: Failure.Code
     var page = Reply.tuples([], more: false)
     /// Answers what can be answered without a majority, if there is one.
@@ -179,6 +179,10 @@ struct FailingStore: SharedTupleStore {
         return (page, Position(index: 0, ordinal: 0))
     }
     func acting(as credential: Credential) -> any TupleStore { self }
+    func follow(_ spaces: [String]) async throws(Failure) -> (state: StateMachine, feed: any ChangeFeed) {
+        guard let known else { throw failure }
+        return try await known.changeSource().follow(spaces)
+    }
     func events(
         matching template: Template?, in space: String, after position: Position?
     ) async throws(Failure) -> EventStream { throw failure }

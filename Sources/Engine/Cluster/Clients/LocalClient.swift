@@ -104,6 +104,7 @@ final class LocalClient: Sendable {
 
     let state = Mutex(State())
     let inbox: ReplicaInbox
+    let feeds = ChangeQueues()
 
     init(inbox: ReplicaInbox) {
         self.inbox = inbox
@@ -240,6 +241,13 @@ final class LocalClient: Sendable {
         try await onReplica { replica throws(Failure) in replica.machine.picture() }
     }
 
+    /// See `ChangeSource.follow`.
+    func follow(
+        _ spaces: [String], as credential: Credential
+    ) async throws(Failure) -> (state: StateMachine, feed: any ChangeFeed) {
+        try await onReplica { [feeds] replica throws(Failure) in feeds.open(spaces, of: replica.machine, as: credential) }
+    }
+
     private final class Box<Value: Sendable>: Sendable {
         let value = Mutex<Value?>(nil)
     }
@@ -367,6 +375,7 @@ final class LocalClient: Sendable {
             state.isClosed = true
             return state.waiting.keys.sorted()
         }
+        feeds.close()
         for token in tokens {
             deliver(token, .failed(.outcomeUnknown, "this server is stopping"))
         }

@@ -92,3 +92,9 @@ public struct LocalTupleStore: SharedTupleStore {
         return client.subscribe(to: space, template, after: position, as: credential)
     }
 }
+
+extension LocalTupleStore: ChangeSource {
+    package func follow(_ spaces: [String]) async throws(Failure) -> (state: StateMachine, feed: any ChangeFeed) {
+        try await client.follow(spaces, as: credential)
+    }
+}

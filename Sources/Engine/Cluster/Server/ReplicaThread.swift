@@ -153,6 +153,7 @@ final class ReplicaThread<Files: FileSystem> {
             hasApplied = true
             perform()
         }
+        ask { localClient.feeds.fill(from: $0.machine) }
         if hasApplied { applyLatency.record(nanoseconds: MonotonicTime.current.since(committed)) }
         housekeeping(now)
     }

@@ -8,6 +8,8 @@ public struct EventView {
     let space: UnsafeRawBufferPointer
     let caller: UnsafeRawBufferPointer
     let tuple: UnsafeRawBufferPointer
+    /// All bytes of the event.
+    let encoding: UnsafeRawBufferPointer
 
     /// - bytes: an event that was encoded here, or validated when it was restored.
     init(_ bytes: UnsafeRawBufferPointer) {
@@ -20,6 +22,7 @@ public struct EventView {
         space = scan.prefixed()
         caller = scan.prefixed()
         tuple = scan.rest
+        encoding = bytes
     }
 
     /// The decoded event; nil only if the ring's bytes are malformed.

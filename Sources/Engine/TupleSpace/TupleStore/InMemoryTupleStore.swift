@@ -91,3 +91,9 @@ public struct InMemoryTupleStore: SharedTupleStore {
         try await tuples.events(matching: template, in: space, after: position, as: credential)
     }
 }
+
+extension InMemoryTupleStore: ChangeSource {
+    package func follow(_ spaces: [String]) async throws(Failure) -> (state: StateMachine, feed: any ChangeFeed) {
+        await tuples.follow(spaces, as: credential)
+    }
+}

@@ -28,6 +28,7 @@ actor InMemoryTuples {
     private var watchIndex = TemplateIndex()
     private var nextWatch: UInt64 = 1
     private var eventWaiters: [UInt64: CheckedContinuation<Void, Never>] = [:]
+    private let feeds = ChangeQueues()
     private var timerAt: UInt64?
     var clientSessions = ClientSessions()
 
@@ -136,6 +137,10 @@ actor InMemoryTuples {
         return EventStream { try await self.nextBatch(cursor) }
     }
 
+    func follow(_ spaces: [String], as credential: Credential) -> (state: StateMachine, feed: any ChangeFeed) {
+        feeds.open(spaces, of: machine, as: credential)
+    }
+
     // MARK: - Commands
 
     /// Milliseconds since this store was created, including skipped time.
@@ -205,6 +210,7 @@ actor InMemoryTuples {
         deliverReplies()
         tendClientSessions()
         wakeWatches(after: before)
+        feeds.fill(from: machine)
         let readers = eventWaiters
         eventWaiters.removeAll()
         for reader in readers.values { reader.resume() }

@@ -1,5 +1,5 @@
 /// A store that passes everything on to another store, except what it implements itself.
-package protocol TupleStoreWrapper: TupleStore {
+package protocol TupleStoreWrapper: TupleStore, ChangeSource {
     var base: any TupleStore { get }
 }
 
@@ -42,5 +42,9 @@ extension TupleStoreWrapper {
         matching template: Template?, in space: String, after position: Position?
     ) async throws(Failure) -> EventStream {
         try await base.events(matching: template, in: space, after: position)
+    }
+
+    package func follow(_ spaces: [String]) async throws(Failure) -> (state: StateMachine, feed: any ChangeFeed) {
+        try await base.changeSource().follow(spaces)
     }
 }

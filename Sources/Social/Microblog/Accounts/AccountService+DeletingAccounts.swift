@@ -196,7 +196,7 @@ extension AccountService {
                     var fields = stored.tuple.fields
                     fields[1] = .name(pseudonym)
                     let result = try await server.replace(stored.id, in: BlogSpaces.reports, with: Tuple(fields))
-                    if let result { await index.progress.wait(for: result.position, in: BlogSpaces.reports) }
+                    if let result { await index.wait(for: result.position) }
                 }
             }
         }

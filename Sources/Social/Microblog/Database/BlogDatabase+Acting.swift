@@ -15,11 +15,11 @@ extension BlogDatabase {
     ) async throws -> [Reply]? {
         let store = store.acting(as: credential)
         let acts = try await self.steps(telling: deed, in: steps, by: person, as: credential)
-        let done = try await LocalAction.$current.withValue(deed) {
-            try await store.run(Transaction([.init(guarded, steps + acts)]), key: key).done
+        let (done, position) = try await LocalAction.$current.withValue(deed) {
+            try await store.run(Transaction([.init(guarded, steps + acts)]), key: key)
         }
         guard let results = done?.results.dropFirst().prefix(steps.count) else { return nil }
-        await waitForIndex(steps, Array(results), authorizedBy: guarded)
+        await index.wait(for: position)
         return Array(results)
     }
 
@@ -62,29 +62,6 @@ extension BlogDatabase {
         .strings(user.session.digest.text, user.name.text, nil, nil, nil, nil)
     }
 
-    /// Waits until this server's index has applied the steps, so that the user finds the results there.
-    func waitForIndex(_ steps: [Transaction.Step], _ results: [Reply], authorizedBy guarded: Transaction.Guard) async {
-        // `replace` does not name its space. Here it always replaces what the last `read` found, or else the guard.
-        var lastRead = guarded.space
-        for (step, result) in zip(steps, results) {
-            let space: String?
-            switch step {
-            case .write(let name, _, _), .writeHidden(let name, _, _, _), .take(let name, _), .takeIfAny(let name, _):
-                space = name
-            case .replace: space = lastRead
-            case .read(let name, _):
-                lastRead = name
-                continue
-            case .absent: continue
-            }
-            switch result {
-            case .written(_, let position), .found(_, let position):
-                if let space { await index.progress.wait(for: position, in: space) }
-            default: continue
-            }
-        }
-    }
-
     /// Checks with the whole cluster that the user is still signed in.
     func check(_ user: SignedInUser) async throws {
         let found = try await server.read(
@@ -109,21 +86,9 @@ extension BlogDatabase {
         while true {
             let taken = try await server.takeAll(template, from: space, page: Page(limit: 1_000))
             guard taken.more else {
-                if !taken.tuples.isEmpty, BlogIndex.spaces.contains(space) {
-                    await index.progress.wait(for: taken.position, in: space)
-                }
+                if !taken.tuples.isEmpty { await index.wait(for: taken.position) }
                 return
             }
-        }
-    }
-}
-
-extension Transaction.Guard {
-    /// The space in which it looks for a tuple.
-    fileprivate var space: String? {
-        switch self {
-        case .always: nil
-        case .take(let space, _), .read(let space, _), .hold(let space, _): space
         }
     }
 }

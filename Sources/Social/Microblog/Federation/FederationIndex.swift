@@ -19,7 +19,7 @@ struct FederationIndex: Sendable {
         var id: String
     }
 
-    /// The setting, and the id of its tuple. The tuples of a former setting and of the new one may arrive in either order.
+    /// The setting, and the id of its tuple. The id tells whether a removed tuple was the present setting.
     private(set) var setting: (id: UInt64, setting: FederationSetting)?
     /// The cluster's key as it is stored.
     private(set) var key: (id: UInt64, sealed: [UInt8])?

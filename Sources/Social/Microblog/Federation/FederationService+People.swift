@@ -95,14 +95,8 @@ extension FederationService {
 
     /// Runs a transaction of the server, and waits until this server's index has its effects. Nobody elsewhere has to learn of them.
     func run(_ transaction: Transaction) async throws {
-        let done = try await LocalAction.$current.withValue(.nothing) { try await server.run(transaction).done }
-        guard let done else { return }
-        let alternative = transaction.alternatives[done.alternative]
-        await database.waitForIndex(
-            alternative.steps, Array(done.results.dropFirst()), authorizedBy: alternative.guarded)
-        if case .take(let space, _) = alternative.guarded, case .found(_, let position)? = done.results.first {
-            await index.progress.wait(for: position, in: space)
-        }
+        let (done, position) = try await LocalAction.$current.withValue(.nothing) { try await server.run(transaction) }
+        if done != nil { await index.wait(for: position) }
     }
 }
 

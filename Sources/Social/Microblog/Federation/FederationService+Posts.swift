@@ -36,7 +36,9 @@ extension FederationService {
     /// - isSent: whether the post will be sent to its recipients. Imported posts are not. If false, anybody may fetch it, so it must be for everybody.
     /// - Throws: `notReady` if this server's index does not have the post yet. Try again later: the post must not get lost.
     package func publicPost(_ id: TupleID, isSent: Bool) async throws -> Status? {
-        guard try await hasIndexed(id) else { return nil }
+        if index.read({ $0.posts[id.rawValue] == nil }) {
+            guard index.hasReached(try await database.catchUp(.local)) else { throw BlogError.reading }
+        }
         let author = index.read { state -> AccountName? in
             guard let author = state.author(ofPost: id.rawValue), state.isActiveHere(author),
                 isSent ? state.isSent(id.rawValue) : state.isPublic(id.rawValue)
@@ -44,7 +46,6 @@ extension FederationService {
             return author
         }
         guard let author else { return nil }
-        await notifications.waitForPost(of: id, by: author)
         // Only its author surely sees a post that is not for everybody.
         let isClosed = isSent && index.read { $0.limited.visibility(of: id.rawValue)?.isClosed ?? false }
         guard let status = try await posts.timelines.statuses([id], for: isClosed ? author : nil).first,
@@ -52,32 +53,6 @@ extension FederationService {
             isClosed || !post.visibility.isClosed, try await !isPrivate(topic: post.topic)
         else { return nil }
         return status
-    }
-
-    /// Waits until the index has a post that this server's tuplespace has. Acts and posts come to the index by different streams.
-    /// - Returns: false if there is no such post.
-    private func hasIndexed(_ id: TupleID) async throws -> Bool {
-        for _ in 0..<50 {
-            if await index.wait(until: { $0.posts[id.rawValue] != nil }) { return true }
-            guard try await isStored(id) else { return false }
-            try Task.checkCancellation()
-        }
-        throw BlogError.reading
-    }
-
-    /// Whether this server's tuplespace has the post.
-    func isStored(_ id: TupleID) async throws(Failure) -> Bool {
-        let places = [(BlogSpaces.posts, Timeline.everyone.template), (BlogSpaces.limited, LimitedPost.template)]
-        for (space, template) in places {
-            let page = Page(only: id)
-            if try await !server.readAll(template, from: space, page: page, consistency: .local).tuples.isEmpty {
-                return true
-            }
-        }
-        // A post that got a content warning has a new tuple.
-        return try await server.read(
-            LimitedPost.template(called: id), from: BlogSpaces.limited, timeout: .none, consistency: .local
-        ).tuple != nil
     }
 
     /// Asks the tuplespace and not the index, which may learn a moment later that a topic is private.

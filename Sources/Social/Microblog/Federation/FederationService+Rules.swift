@@ -56,7 +56,7 @@ extension FederationService {
             try RuleChange.plain(comment: text, isCut: false)
         }
         let rule = try await write(change, for: host, by: administrator)
-        if rule.rule.kind == .block, case .user = administrator { try await forgetPeople(blockedBy: rule.rule) }
+        if rule.rule.kind == .block, case .user = administrator { try await forgetSomeBlockedPeople() }
         return rule
     }
 
@@ -171,8 +171,8 @@ extension FederationService {
 
     /// Forgets some of the blocked people at once, so that their posts disappear before the page is shown again. The servers forget the others within
     /// seconds.
-    private func forgetPeople(blockedBy rule: HostRule) async throws {
-        await index.wait { $0.federation.isBlocked(rule.host) }
+    private func forgetSomeBlockedPeople() async throws {
+        try await database.catchUp(.local)
         for person in index.read({ $0.federation.blockedPeople })(20) { try await forget(person.id) }
     }
 }

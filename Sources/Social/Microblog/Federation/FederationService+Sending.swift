@@ -31,7 +31,7 @@ extension FederationService {
         let late = try await database.readAll(LateRecord.template, from: FederationSpaces.hosts).compactMap {
             LateRecord($0.tuple.fields)
         }
-        await waitForIndex()
+        guard index.hasReached(try await database.catchUp(.local)) else { throw BlogError.reading }
         let (news, continuation) = AsyncStream.makeStream(
             of: OutgoingNews.self, bufferingPolicy: .bufferingOldest(Self.unreadNews))
         let newest = stored.last?.id ?? TupleID(0)
@@ -56,9 +56,9 @@ extension FederationService {
             matching: OutboxEntry.template, in: FederationSpaces.out, after: start)
         for try await batch in events where !batch.events.isEmpty {
             // The courier asks at once who must receive the act.
-            await waitForIndex(of: batch.events.compactMap { OutboxEntry($0.tuple) })
+            await index.wait(for: batch.position)
             // The news end here, and the next courier begins with these acts.
-            guard index.isCurrent else { return }
+            guard index.isCurrent, index.hasReached(batch.position) else { return }
             for event in batch.events {
                 guard event.kind.makesVisible else {
                     guard Self.isHeard(news.yield(.removed(event.tuple.id.rawValue))) else { return }
@@ -88,75 +88,6 @@ extension FederationService {
 
     private static func isHeard(_ result: AsyncStream<OutgoingNews>.Continuation.YieldResult) -> Bool {
         if case .enqueued = result { true } else { false }
-    }
-
-    // MARK: - Waiting for the index
-
-    /// Waits until this server's index has everything that the cluster has now. Without this, an activity could be ignored because the follow or post
-    /// that it answers is from another server, and a moment old.
-    package func catchUp() async throws {
-        _ = try await index.position(of: server, .linearizable)
-        await waitForIndex()
-        guard index.isCurrent else { throw BlogError.reading }
-    }
-
-    /// Waits until the index has all followers and rules, and all posts and facts. It learns of them by other streams than the courier of the acts.
-    private func waitForIndex() async {
-        _ = try? await posts.timelines.catchUp(.local)
-        await notifications.waitForIndex(
-            [3, 4, 5].map { (BlogSpaces.relations, Template(Array(repeating: .any, count: $0))) })
-        await waitForFollowers()
-    }
-
-    /// The same for some acts only.
-    private func waitForIndex(of acts: [OutboxEntry]) async {
-        for act in acts where [.post, .edit].contains(act.action) {
-            let id = TupleID(act.object)
-            // Users can write any number of acts about posts that do not exist.
-            if index.read({ $0.posts[act.object] == nil }), (try? await isStored(id)) == false { continue }
-            guard await index.wait(until: { $0.posts[act.object] != nil }) else {
-                // The post is gone, or this server is very busy.
-                _ = try? await posts.timelines.catchUp(.local)
-                continue
-            }
-            await notifications.waitForPost(of: id, by: AccountName(act.person), isChanged: act.action == .edit)
-            if act.action == .edit { await waitForNames(in: id) }
-        }
-        await waitForFollowers()
-    }
-
-    /// Waits until the index has the people whom an edited post names now. The new text and the act come by different streams.
-    private func waitForNames(in post: TupleID) async {
-        let tuple = index.read { $0.limited[post.rawValue]?.tuple }.map { TupleID($0) }
-        let (space, template) =
-            tuple == nil
-            ? (BlogSpaces.posts, Timeline.everyone.template) : (BlogSpaces.limited, LimitedPost.template)
-        let stored = try? await server.readAll(
-            template, from: space, page: Page(only: tuple ?? post), consistency: .local)
-        guard let new = stored?.tuples.first.flatMap({ Post($0, in: space) }) else { return }
-        let named = FederationIndex.people(namedIn: new.message)
-        await index.wait { state in
-            Set(state.federation.mentions[post.rawValue] ?? []) == named
-                && state.limited[post.rawValue]?.audience ?? [] == Set(new.limited?.audience ?? [])
-        }
-    }
-
-    private func waitForFollowers() async {
-        // A follow is a fact, and so are the records that decide whether it counts.
-        await notifications.waitForIndex(
-            [BlogSpaces.relations, BlogSpaces.own].map { ($0, Template([.any, .any, .any])) })
-        let newest = Page(limit: 1, order: .newest)
-        let templates = [RemotePerson.template(), Template([.any, .any, .any, .literal(.string("follow"))])]
-        for _ in 0..<25 where !Task.isCancelled {
-            var found: [StoredTuple] = []
-            for template in templates {
-                let tuples = try? await server.readAll(
-                    template, from: FederationSpaces.people, page: newest, consistency: .local
-                ).tuples
-                found += tuples ?? []
-            }
-            if await index.wait(until: { state in found.allSatisfy(state.knows) }) { return }
-        }
     }
 
     // MARK: - Whether there is work
@@ -250,30 +181,5 @@ extension FederationService {
         unknownPeople(in: post).filter { name in
             !index.read { $0.federation.people.keys.contains { name.isVariant(of: $0) } }
         }
-    }
-}
-
-extension BlogIndex.State {
-    /// Whether the index has this person or follow already.
-    fileprivate func knows(_ stored: StoredTuple) -> Bool {
-        let id = stored.id.rawValue
-        if let follow = RemoteFollow(stored.tuple.fields) {
-            let (follower, followed) = (AccountName(follow.follower), AccountName(follow.followed))
-            if followed.isRemote { return requests.knows(agreement: id, .init(follower, followed)) }
-            return federation.followers[followed]?[follower].map { $0.tuple >= id } ?? false
-        }
-        guard let person = RemotePerson(stored.tuple.fields) else { return true }
-        return federation.people[AccountName(person.name)].map { $0.tuple >= id } ?? false
-    }
-}
-
-extension FederationIndex {
-    /// The people elsewhere whom a text names, as `note(_:in:)` would have them.
-    fileprivate static func people(namedIn text: String) -> Set<AccountName> {
-        var index = FederationIndex()
-        for case .handle(let name, let host) in MessagePart.parts(of: text) {
-            index.note(AccountName("\(name)@\(host)"), in: 0)
-        }
-        return Set(index.mentions[0] ?? [])
     }
 }

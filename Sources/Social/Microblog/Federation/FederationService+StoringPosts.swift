@@ -66,7 +66,7 @@ extension FederationService {
         let found = try await server.read(mark, from: FederationSpaces.marks, timeout: .none, consistency: .local)
         guard found.tuple != nil else { return .unknown }
         // Another server may have stored the post a moment ago.
-        _ = try await posts.timelines.catchUp(.local)
+        try await database.catchUp(.local)
         return index.read { $0.federation.post(uri: uri) }.map { .here($0) } ?? .gone
     }
 
@@ -195,7 +195,7 @@ extension FederationService {
             template, from: FederationSpaces.marks, timeout: .none, consistency: .local
         ).tuple?.tuple.fields
         if let found {
-            _ = try await posts.timelines.catchUp(.local)
+            try await database.catchUp(.local)
             steps.add(.read(space: FederationSpaces.marks, Self.exactly(found)))
         } else {
             steps.add(.absent(space: FederationSpaces.marks, .init(template)))

@@ -12,7 +12,7 @@ extension Microblog {
         var export = AccountExport()
         export.profile = user.profile
         // The index must be up to date, because only it knows which posts the user's posts answer.
-        _ = try await timelines.catchUp(.linearizable)
+        try await database.catchUp(.linearizable)
         export.posts = try await ownPosts(of: user.name)
         export.personal = personalExport(of: user.name)
         index.read { state in

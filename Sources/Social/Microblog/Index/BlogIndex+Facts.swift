@@ -1,7 +1,7 @@
 import TupleSpace
 
 /// Facts about what users did with posts and with each other. Anybody may write such tuples about anything, so they count only as far as the
-/// posts confirm them. Posts and facts come by separate streams, so either may arrive first.
+/// posts confirm them. A fact may be written before its post, or outlast it.
 extension BlogIndex.State {
     /// Applies a fact that was written or removed.
     mutating func change(_ fact: Fact, _ id: UInt64, isPresent: Bool) {

@@ -1,64 +1,76 @@
 import Federation
 import TupleSpace
 
+/// The index is the log up to one position. It is built from the state at a position, and then applies whole log entries in their order.
 extension BlogIndex {
-    static let spaces = [
-        BlogSpaces.accounts, BlogSpaces.sessions, BlogSpaces.posts, BlogSpaces.limited, BlogSpaces.topics,
-        BlogSpaces.relations,
-        BlogSpaces.own,
-        BlogSpaces.settings, BlogSpaces.media, BlogSpaces.reports, FederationSpaces.people, FederationSpaces.rules,
-    ]
+    /// The indexed spaces in the order in which they are loaded, each with the numbers of fields that its tuples have.
+    ///
+    /// Accounts come first, because only users with an account get notifications. The settings come before the posts, because links to the site's
+    /// own addresses get no previews. Facts come last: more of them are then about known people.
+    private static let spaces: [(space: String, fields: ClosedRange<Int>)] =
+        [
+            (BlogSpaces.accounts, 5...5), (BlogSpaces.settings, 2...2), (BlogSpaces.posts, 3...3),
+            (BlogSpaces.limited, 5...5), (BlogSpaces.sessions, 6...6), (BlogSpaces.topics, 2...3),
+            (BlogSpaces.media, 6...6), (BlogSpaces.reports, 4...5), (FederationSpaces.people, 3...4),
+            (FederationSpaces.rules, 2...3),
+        ] + Fact.arities
+
+    /// After an index has followed the log for this time, a failure has nothing to do with earlier ones.
+    private static let steadyTime = Duration.seconds(10)
+    /// How long after the end of a feed callers wait for the rebuilt index. Later they get the old one.
+    private static let rebuildTimeout = Duration.seconds(2)
+
+    /// Waits until the index has applied the log up to a position that this server's store has returned.
+    ///
+    /// Returns early before the first build, and if a rebuild takes long. Callers that must not use an older index check `hasReached`.
+    func wait(for position: Position) async { await progress.wait(for: position) }
+
+    func hasReached(_ position: Position) -> Bool { progress.hasReached(position) }
 
     /// Builds the index, and keeps it up to date until the task is cancelled. After a failure it starts again, and the old index stays in use.
-    package func follow(_ store: any SharedTupleStore) async {
-        let (shared, store) = (store, store.acting(as: .user(BlogSpaces.server)))
+    /// - Parameter failed: is called with the cause of each failure.
+    package func follow(_ store: any SharedTupleStore, failed: (Failure) -> Void = { _ in }) async {
+        let store = store.acting(as: .user(BlogSpaces.server))
         var pauses = BackOff(from: .milliseconds(200), upTo: .seconds(1))
         while !Task.isCancelled {
             var loading: (start: ContinuousClock.Instant, end: ContinuousClock.Instant)?
-            do {
-                let (start, isComplete) = try await beginning(of: store)
+            do throws(Failure) {
+                let isComplete = try await hasLeader(store)
                 let began = ContinuousClock.now
-                adopt(try await load(shared), isComplete: isComplete)
-                // An index that was built without a leader is meant to be replaced soon.
-                if isComplete { loading = (began, .now) } else { pauses.reset() }
-                progress.begin(at: start, of: Self.spaces, isComplete: isComplete)
-                try await listen(store, from: start, isComplete: isComplete)
-            } catch let failure as Failure where failure.code == .notAllowed {
+                guard let feed = try await rebuild(from: store, isComplete: isComplete) else { break }
+                if isComplete {
+                    loading = (began, .now)
+                    try await apply(feed)
+                } else {
+                    // An index that was built without a leader is meant to be replaced soon.
+                    pauses.reset()
+                    try await apply(feed, untilLeaderOf: store)
+                }
+            } catch {
                 // A policy keeps the servers from reading the microblog's tuples, so nobody must wait for them.
-                progress.complete()
-            } catch {}
-            progress.end()
+                if error.code == .notAllowed { progress.complete() }
+                if !Task.isCancelled { failed(error) }
+            }
+            progress.interrupt(timeout: Self.rebuildTimeout)
             if let loading, ContinuousClock.now - loading.end > Self.steadyTime { pauses.reset() }
             // Without a cluster, each attempt fails at once. And under load, a server must not spend more than half of its time on loading.
             let next = ContinuousClock.now + pauses.next()
+            // The sleep throws only if the task is cancelled, which ends the loop.
             try? await Task.sleep(until: loading.map { max(next, $0.end + ($0.end - $0.start)) } ?? next)
         }
-    }
-
-    /// After an index has followed the changes for this time, a failure has nothing to do with earlier ones.
-    private static let steadyTime = Duration.seconds(10)
-    /// How long a busy server may refuse a stream before everything is read again. Meanwhile, the index does not learn of sessions that end.
-    private static let busyTime = Duration.seconds(1)
-
-    /// Waits for a change to reach the index, for a fifth of a second at most: a tuple that is removed at once never arrives.
-    /// - Returns: whether the condition holds.
-    @discardableResult
-    func wait(until holds: (State) -> Bool) async -> Bool {
-        for _ in 0..<100 {
-            if read(holds) { return true }
-            try? await Task.sleep(for: .milliseconds(2))
-        }
-        return false
+        progress.end()
     }
 
     /// Waits until this server has applied everything that the cluster has, which may be a lot after a restart. The index is then built from the
-    /// state, and not event by event. Without a leader, it is built from what this server has now.
-    private func beginning(of store: any TupleStore) async throws(Failure) -> (position: Position, isComplete: Bool) {
+    /// state, and not event by event.
+    /// - Returns: false if there is no leader. The index is then built from what this server has now.
+    private func hasLeader(_ store: any TupleStore) async throws(Failure) -> Bool {
         do throws(Failure) {
-            return (try await position(of: store, .linearizable), true)
+            _ = try await position(of: store, .linearizable)
+            return true
         } catch {
             guard error.code == .noLeader else { throw error }
-            return (try await position(of: store, .local), false)
+            return false
         }
     }
 
@@ -67,76 +79,64 @@ extension BlogIndex {
         try await store.count(Template([.any]), in: BlogSpaces.posts, consistency: consistency).position
     }
 
-    /// Reads all tuples. Changes that happen meanwhile arrive again as events.
-    private func load(_ store: any SharedTupleStore) async throws(Failure) -> State {
-        let server = Credential.user(BlogSpaces.server)
+    /// Replaces the index by one of all tuples that this server has now.
+    /// - Returns: the changes after these tuples; nil if the task is cancelled.
+    private func rebuild(from store: any TupleStore, isComplete: Bool) async throws(Failure) -> (any ChangeFeed)? {
+        let (tuples, feed) = try await store.changeSource().follow(Self.spaces.map(\.space))
         var loader = IndexLoader(clock: clock)
-        try await store.forEachTuple(in: BlogSpaces.accounts, fields: 5...5, as: server) { id, fields in
-            if let tuple = fields.decoded { loader.add(account: StoredTuple(id: id, tuple: tuple)) }
+        for (space, fields) in Self.spaces {
+            // Loading takes seconds on a large site, and other tasks need this thread, too.
+            await Task.yield()
+            guard !Task.isCancelled else { return nil }
+            try tuples.forEachTuple(in: space, fields: fields, as: .user(BlogSpaces.server)) {
+                loader.add($0, $1, in: space)
+            }
         }
-        // The settings have the site's own addresses, and links to these get no previews. Facts come last: more of them are then about known people.
-        let spaces = [
-            (space: BlogSpaces.settings, fields: 2...2), (BlogSpaces.posts, 3...3), (BlogSpaces.limited, 5...5),
-            (BlogSpaces.sessions, 6...6), (BlogSpaces.topics, 2...3), (BlogSpaces.media, 6...6),
-            (BlogSpaces.reports, 4...5), (FederationSpaces.people, 3...4), (FederationSpaces.rules, 2...3),
-        ]
-        for (space, fields) in spaces + Fact.arities {
-            try await store.forEachTuple(in: space, fields: fields, as: server) { loader.add($0, $1, in: space) }
-        }
-        return loader.finish(at: clock.certainNow)
+        adopt(loader.finish(at: clock.certainNow), isComplete: isComplete)
+        progress.begin(at: tuples.lastPosition, following: feed, isComplete: isComplete)
+        return feed
     }
 
-    /// - isComplete: whether the index was built from everything that the cluster had.
-    private func listen(_ store: any TupleStore, from start: Position, isComplete: Bool) async throws {
-        try await withThrowingTaskGroup(of: Void.self) { group in
-            for space in Self.spaces {
-                group.addTask { [self] in try await listen(store, to: space, from: start) }
+    /// Applies each batch under one lock, so that no reader sees a part of a transaction.
+    private func apply(_ feed: any ChangeFeed) async throws(Failure) {
+        while let batch = try await feed.next() {
+            if !batch.events.isEmpty { news.tell(apply(batch.events)) }
+            if batch.events.contains(where: { BlogSpaces.withPictures.contains($0.space) }) { tellReferences() }
+            progress.reached(batch.position)
+        }
+    }
+
+    /// Follows the feed until there is a leader. Everything is read again then, even if an earlier index was complete: only then does the blob store
+    /// hear which pictures are needed.
+    private func apply(_ feed: any ChangeFeed, untilLeaderOf store: any TupleStore) async throws(Failure) {
+        let failure = await withTaskGroup(of: Failure?.self) { group -> Failure? in
+            group.addTask { [self] in
+                do throws(Failure) { try await apply(feed) } catch { return error }
+                return nil
             }
-            if !isComplete {
-                // The index was built without a leader. Everything is read again once there is one, even if an earlier index was complete: only
-                // then does the blob store hear which pictures are needed.
-                group.addTask { [self] in
-                    // The request itself waits for a leader. The pause is for requests that are refused at once.
-                    var pauses = BackOff(from: .milliseconds(200), upTo: .seconds(1))
-                    while (try? await position(of: store, .linearizable)) == nil {
-                        try await Task.sleep(for: pauses.next())
-                    }
+            group.addTask { [self] in
+                // The request itself waits for a leader. The pause is for requests that are refused at once. Each failure means "not yet".
+                var pauses = BackOff(from: .milliseconds(200), upTo: .seconds(1))
+                while !Task.isCancelled, (try? await position(of: store, .linearizable)) == nil {
+                    try? await Task.sleep(for: pauses.next())
                 }
+                return nil
             }
-            try await group.next()
-            group.cancelAll()
+            defer { group.cancelAll() }
+            return await group.next() ?? nil
         }
+        if let failure { throw failure }
     }
+}
 
-    /// Follows one space. A stream ends if it is read too slowly, for example under high load. The next stream continues from there, as long as
-    /// the server still has the events. Everything is read again only if a stream makes no progress.
-    private func listen(_ store: any TupleStore, to space: String, from start: Position) async throws {
-        var position = start
-        while true {
-            let begun = position
-            do throws(Failure) {
-                try await BackOff.whileBusy(for: Self.busyTime) { () async throws(Failure) in
-                    try await follow(store, space, &position)
-                }
-                return
-            } catch {
-                guard [.positionGone, .busy].contains(error.code), position > begun else { throw error }
-            }
-        }
-    }
-
-    private func follow(_ store: any TupleStore, _ space: String, _ position: inout Position) async throws(Failure) {
-        do {
-            for try await batch in try await store.events(matching: nil, in: space, after: position) {
-                if !batch.events.isEmpty { news.tell(apply(batch.events)) }
-                if [BlogSpaces.media, BlogSpaces.reports].contains(space) { tellReferences() }
-                position = batch.position
-                progress.reached(position, in: space)
-            }
-        } catch let failure as Failure {
-            throw failure
-        } catch {
-            throw Failure(.busy, "\(error)")
-        }
+extension BlogDatabase {
+    /// Waits until the index has everything that the cluster (`linearizable`) or this server (`local`) had applied before the call. Returns early
+    /// in the same cases as `BlogIndex.wait(for:)`.
+    /// - Returns: the position that it waited for.
+    @discardableResult
+    package func catchUp(_ consistency: Consistency) async throws(Failure) -> Position {
+        let position = try await index.position(of: server, consistency)
+        await index.wait(for: position)
+        return position
     }
 }

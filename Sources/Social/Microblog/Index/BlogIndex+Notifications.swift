@@ -59,7 +59,7 @@ extension BlogIndex.State {
     }
 
     /// If an edit was the first to name a user, the mention gets the id of the edit: the post itself may be old, and already read. The edit and
-    /// the new text of the post may arrive in either order, so both cause a call.
+    /// the new text of the post are separate events, so both cause a call.
     mutating func tellNamed(byEditsOf post: UInt64, by author: AccountName) {
         guard let claims = claims(of: post), claims.edited != nil else { return }
         let named = mentions(of: post)

@@ -7,7 +7,7 @@ extension BlogIndex.State {
     mutating func change(_ post: Post?, _ event: Event, isPresent: Bool) -> BlogChange? {
         let id = post?.id ?? event.tuple.id
         let key = id.rawValue
-        // A post that gets a warning moves from `posts` to `limited`, and the two events may arrive in either order.
+        // A post that gets a warning moves from `posts` to `limited`. Its new tuple may be written before the old one is taken.
         let isElsewhere = limited[key].map { $0.tuple != event.tuple.id.rawValue } ?? false
         guard !isElsewhere || isPresent && event.space == BlogSpaces.limited else { return nil }
         let former = author(ofPost: key)

@@ -281,7 +281,7 @@ extension BlogIndex.State {
                 return nil
             }
             if let site = Site(fields) {
-                // One transaction replaces the tuple, and its two events may arrive in either order.
+                // A newer tuple may have replaced the one that is removed.
                 if isPresent { self.site = (id, site) } else if self.site.id == id { self.site = (0, Site()) }
                 return nil
             }

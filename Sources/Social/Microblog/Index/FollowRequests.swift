@@ -64,9 +64,6 @@ struct FollowRequests: Sendable {
         return agreement ?? follow
     }
 
-    /// Whether the tuple by which somebody agreed is known here.
-    func knows(agreement id: UInt64, _ pair: Pair) -> Bool { agreements[pair]?.newest ?? 0 >= id }
-
     // MARK: - Old tuples
 
     /// Whether a follow must be written anew, because the id of its tuple does not tell since when there is the follow.

@@ -20,9 +20,6 @@ struct IndexLoader {
 
     // MARK: - Any tuple
 
-    /// Accounts come first, because only users with an account get notifications.
-    mutating func add(account stored: StoredTuple) { state.add(stored) }
-
     mutating func add(_ id: TupleID, _ fields: EncodedFields, in space: String) {
         let isAdded =
             switch space {

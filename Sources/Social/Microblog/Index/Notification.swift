@@ -33,8 +33,8 @@ extension BlogIndex {
         /// The end of the poll, in milliseconds since 1970; nil for other kinds.
         var pollEnd: UInt64?
 
-        /// The id by which servers tell one another of the notification. A mention that an edit added gets the id of the edit, but servers learn of
-        /// the edit and of the new text in different orders. So the post's id counts.
+        /// The id by which servers tell one another of the notification. A mention that an edit added gets the id of the edit, but only once the
+        /// index has both the edit and the new text. So the post's id counts.
         package var sharedID: UInt64 { kind == .mention ? post ?? id : id }
 
         /// The key of the notification's group: its kind, post and day (UTC). The day comes from the id, because a group must not change later.

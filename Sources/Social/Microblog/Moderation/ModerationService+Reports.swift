@@ -13,7 +13,9 @@ extension ModerationService {
         }
         let category = try Report.checked(category: category)
         // Another server may have just written the posts.
-        await index.wait { state in posts.allSatisfy { state.isPresent($0.rawValue) } }
+        if !index.read({ state in posts.allSatisfy { state.isPresent($0.rawValue) } }) {
+            try await database.catchUp(.linearizable)
+        }
         // Moderators see the reported posts, so the reporter must be allowed to see them, too. Posts of other people are not part of the report: not
         // every moderator handles reports about those.
         let posts = index.read { $0.reportable(posts, of: name, by: user.name) }

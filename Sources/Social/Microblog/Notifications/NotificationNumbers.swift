@@ -202,7 +202,6 @@ extension NotificationList.Item {
 extension NotificationService {
     /// The numbers of the user's notifications, for an app.
     package func numbers(of name: AccountName) async -> NotificationNumbers {
-        await waitForEarlier(of: name)
         func numbers() -> (all: NotificationNumbers, new: [NotificationNumbers.Entry]) {
             index.read { $0.person(name) }?.notificationNumbers ?? (NotificationNumbers(entries: []), [])
         }
@@ -230,17 +229,8 @@ extension NotificationService {
             let isFirst = Transaction.Step.absent(space: space, .init(record.template(anyLast: 1)))
             _ = try await database.act(if: .always, [isFirst, record.written] + cleaning)
         } catch let failure as Failure where failure.code == .statementFailed {
-            // Another server has stored numbers. This one learns of them a moment later.
-            await index.wait { $0.lastNumberBatch(of: name) >= batch.number }
+            // Another server has stored numbers.
+            try await database.catchUp(.local)
         }
-    }
-
-    /// Waits until the index has everything that was written before the user's newest notification. Posts, likes and follows come by separate
-    /// streams, and a number would change if an earlier notification from the same second came later.
-    private func waitForEarlier(of name: AccountName) async {
-        let newest = index.read { $0.person(name)?.notifications.last?.id ?? 0 }
-        guard clock.time(of: TupleID(newest)) + 2_000 > clock.now else { return }
-        _ = try? await timelines.catchUp(.local)
-        await waitForIndex([3, 4].map { (BlogSpaces.relations, Template(Array(repeating: .any, count: $0))) })
     }
 }

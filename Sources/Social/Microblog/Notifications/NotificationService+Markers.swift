@@ -10,8 +10,8 @@ extension NotificationService {
     /// Saves the position up to which the user has read.
     /// - Throws: `conflict` if another device of the user was further at the same moment.
     package func setMarker(_ timeline: Marker.Timeline, to last: UInt64, as user: SignedInUser) async throws -> Marker {
-        // In that time, this server learns of a marker that was set at another one.
-        try await setMarker(timeline, to: last, as: user) { try await Task.sleep(for: .milliseconds(20)) }
+        // The index must have the marker that was set at another server.
+        try await setMarker(timeline, to: last, as: user) { try await database.catchUp(.local) }
     }
 
     /// - rest: runs between two attempts.

@@ -26,7 +26,7 @@ extension PictureService {
         let content = record.files?.value ?? found.content
         let result = try await server.replace(id, in: BlogSpaces.media, with: Tuple(record.fields(content)))
         guard let result else { throw Self.noPicture }
-        await index.progress.wait(for: result.position, in: BlogSpaces.media)
+        await index.wait(for: result.position)
         return record
     }
 

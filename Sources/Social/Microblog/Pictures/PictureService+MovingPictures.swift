@@ -52,6 +52,6 @@ extension PictureService {
             .init(.read(space: BlogSpaces.media, former), [.replace(step: 0, .init(record.fields()))])
         ])
         guard case .written(_, let position)? = try await server.run(change).done?.results.last else { return }
-        await index.progress.wait(for: position, in: BlogSpaces.media)
+        await index.wait(for: position)
     }
 }

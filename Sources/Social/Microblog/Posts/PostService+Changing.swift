@@ -107,11 +107,8 @@ extension PostService {
             do { return try await body() } catch let changed as PostHasChanged {
                 let post = changed.post
                 guard try await !isPresent(post) else { continue }
-                // The post is gone or has a new tuple. This server's index learns of that a moment later.
-                await index.wait { state in
-                    let id = post.id.rawValue
-                    return state.posts[id] == nil || state.limited[id]?.tuple != post.limited?.tuple.rawValue
-                }
+                // The post is gone or has a new tuple. The next attempt must find that in the index.
+                try await database.catchUp(.local)
             }
         }
         throw BlogError(.conflict, "This has just been changed. Check it and try again.")
@@ -166,7 +163,7 @@ extension PostService {
             }
             position = written.position
         }
-        await index.progress.wait(for: position, in: new.space)
+        await index.wait(for: position)
     }
 
     /// A template that finds this post within a transaction. Transactions find tuples by their content, not by their ids.

@@ -89,7 +89,7 @@ extension PostService {
             _ = try await database.act(as: user, atLeast: role, steps, telling: deed)
             let taken = try await server.take(post.tupleID, from: post.space)
             guard taken.tuple != nil else { throw PostHasChanged(post: post) }
-            return await index.progress.wait(for: taken.position, in: post.space)
+            return await index.wait(for: taken.position)
         }
         do {
             _ = try await database.act(

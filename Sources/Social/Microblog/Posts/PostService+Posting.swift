@@ -80,7 +80,7 @@ extension PostService {
     /// - Throws: `notFound` if the user may not see the post.
     private func answered(_ id: TupleID, by user: SignedInUser) async throws -> Post {
         // Another server may have just written it.
-        await index.wait { $0.isPresent(id.rawValue) }
+        if !index.read({ $0.isPresent(id.rawValue) }) { try await database.catchUp(.linearizable) }
         // Apps may answer a boost by its own id. The answer belongs to the boosted post.
         let post = index.read { $0.boosts[id.rawValue]?.post }.map(TupleID.init) ?? id
         guard let parent = try await timelines.posts([post], for: user.name).first ?? nil else {

@@ -33,7 +33,7 @@ struct PreviewTable: Sendable {
     /// - Returns: the latest posts that show a new card.
     mutating func set(_ card: PreviewCard, _ id: UInt64, isPresent: Bool) -> [UInt64] {
         guard let digest = PreviewedLink(card.link[...])?.digest else { return [] }
-        // One transaction replaces a card, and its two events may arrive in either order.
+        // A newer tuple may have replaced the card that is removed.
         guard isPresent else {
             if cards[digest]?.id == id { cards[digest] = nil }
             return []

@@ -19,7 +19,9 @@ extension RelationshipService {
     /// - Throws: `notFound` if this person does not wait for the user.
     package func answer(requestBy name: AccountName, isAccepted: Bool, as user: SignedInUser) async throws {
         // Another server may have shown the request already.
-        guard await index.wait(until: { $0.hasAsked(name, toFollow: user.name) }) else { throw BlogError.noRecord }
+        func hasAsked() -> Bool { index.read { $0.hasAsked(name, toFollow: user.name) } }
+        if !hasAsked() { try await database.catchUp(.linearizable) }
+        guard hasAsked() else { throw BlogError.noRecord }
         guard isAccepted else { return try await removeFollower(name, as: user) }
         let follow = Fact.follow(by: name, user.name)
         let approval = PersonalRecord(.approvedFollower, by: user.name, [.name(name)])

@@ -55,7 +55,8 @@ package struct RestoreService: BlogService {
     /// The latest state as it is now.
     func latestState() async throws -> LatestState {
         var latest = LatestState(time: clock.now)
-        await waitForNewestSession()
+        // After a restore, a session that is missing in the latest state counts as ended.
+        try await database.catchUp(.local)
         index.read { latest.update(from: $0) }
         for stored in try await database.readAll(LatestState.passwordTemplate, from: BlogSpaces.credentials) {
             latest.passwords[stored.tuple.fields[0].text ?? ""] = stored.tuple.fields
@@ -64,18 +65,6 @@ package struct RestoreService: BlogService {
         latest.tokens = Set(try await admin.allTokens(consistency: .local).map(\.digest))
         latest.lastBackup = try await backups.site.lastBackup()
         return latest
-    }
-
-    /// Waits until the index has the newest session. After a restore, a session that is missing in the latest state counts as ended.
-    private func waitForNewestSession() async {
-        for _ in 0..<25 where !Task.isCancelled {
-            let any = Template(Array(repeating: .any, count: 6))
-            let newest = try? await server.readAll(
-                any, from: BlogSpaces.sessions, page: Page(limit: 1, order: .newest), consistency: .local)
-            guard let session = newest?.tuples.first.flatMap(SessionRecord.init) else { return }
-            // If the session ends meanwhile, it never comes: look again.
-            if await index.wait(until: { $0.sessions[session.digest]?.id == session.id }) { return }
-        }
     }
 
     // MARK: - After a restore

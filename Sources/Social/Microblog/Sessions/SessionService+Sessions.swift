@@ -138,7 +138,7 @@ extension SessionService {
         if record.kind == .key { _ = try await admin.removeToken(record.digest) }
         let taken = try await server.take(record.id, from: BlogSpaces.sessions)
         // If the session was already gone, there is no event to wait for.
-        if taken.tuple != nil { await index.progress.wait(for: taken.position, in: BlogSpaces.sessions) }
+        if taken.tuple != nil { await index.wait(for: taken.position) }
         try await endPush(of: record)
     }
 
@@ -244,7 +244,7 @@ extension SessionService {
     private func takeBack(whatWasGivenFor digest: String) async throws {
         let template = Template.strings(nil, nil, nil, nil, nil, digest)
         let taken = try await server.takeAll(template, from: BlogSpaces.sessions, page: Page(limit: 10))
-        if !taken.tuples.isEmpty { await index.progress.wait(for: taken.position, in: BlogSpaces.sessions) }
+        if !taken.tuples.isEmpty { await index.wait(for: taken.position) }
         for record in taken.tuples.compactMap(SessionRecord.init) { try await endPush(of: record) }
     }
 

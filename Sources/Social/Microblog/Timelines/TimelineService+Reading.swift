@@ -4,29 +4,6 @@ import TupleSpace
 /// Posts as a reader sees them. The index finds them, and the tuplespace has their text. Policies and the index make sure that nobody sees a post
 /// that they may not.
 extension TimelineService {
-    /// Waits until this server's index has all posts that were written anywhere before this call.
-    /// - Returns: a position. Everything that the index does not have yet comes after it.
-    package func catchUp(_ consistency: Consistency) async throws(Failure) -> Position {
-        var (ids, position) = try await newestPosts(consistency)
-        // A busy server learns of posts late. Look again each time: a post that still exists will come, but a deleted one never will.
-        for _ in 0..<10 {
-            let isPresent = await index.wait { state in ids.allSatisfy { state.posts[$0] != nil } }
-            if isPresent || !index.isReady || Task.isCancelled { break }
-            (ids, position) = try await newestPosts(.local)
-        }
-        return position
-    }
-
-    private func newestPosts(_ consistency: Consistency) async throws(Failure) -> (ids: [UInt64], position: Position) {
-        let newest = Page(limit: 1, order: .newest)
-        let (posts, _, position) = try await server.readAll(
-            Timeline.everyone.template, from: BlogSpaces.posts, page: newest, consistency: consistency)
-        let limited = try await server.readAll(
-            LimitedPost.template, from: BlogSpaces.limited, page: newest, consistency: .local)
-        let all = posts.compactMap { Post($0) } + limited.tuples.compactMap { Post($0, in: BlogSpaces.limited) }
-        return (all.map(\.id.rawValue), position)
-    }
-
     /// The same timeline, with the name of the topic or user as it is written here. So readers need not know its capitals.
     package func timeline(_ timeline: Timeline, for reader: AccountName?) -> Timeline {
         index.read { state in

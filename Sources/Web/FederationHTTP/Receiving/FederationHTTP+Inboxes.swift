@@ -48,7 +48,10 @@ extension FederationHTTP {
         var reception = InboxRequest(request, at: site, date: date, now: microblog.clock.now)
         var step = reception.begin(microblog.federation)
         if reception.isUncertain {
-            guard (try? await microblog.federation.catchUp()) != nil else { throw Self.later }
+            // The follow or post that the activity refers to may have been written at another server a moment ago.
+            guard (try? await microblog.database.catchUp(.linearizable)) != nil, microblog.index.isCurrent else {
+                throw Self.later
+            }
             step = reception.begin(microblog.federation)
         }
         guard case .fetch = step else { return try await Self.reply(finish(step, at: site).get()) }

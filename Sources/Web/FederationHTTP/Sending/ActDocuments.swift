@@ -36,7 +36,6 @@ actor ActDocuments {
         let (federation, post) = (documents.microblog.federation, TupleID(act.object))
         let end = TupleID(act.id).milliseconds + Self.timeout
         guard [.post, .edit].contains(act.action), act.to.isEmpty, documents.microblog.clock.now < end,
-            // This also waits until the index knows whom the post mentions.
             try await federation.publicPost(post, isSent: true) != nil
         else { return }
         for _ in 0..<30 where documents.microblog.clock.now < end && !federation.unknownPeople(in: post).isEmpty {

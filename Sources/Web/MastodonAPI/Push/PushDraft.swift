@@ -60,14 +60,8 @@ struct PushWriter: Sendable {
     private func notice(
         _ notification: BlogIndex.Notification, for name: AccountName, _ policy: PushSubscription.Policy
     ) async -> ShownNotification? {
-        func look() async -> ShownNotification? {
-            let notices = await microblog.notifications.notices(toldBy: .told(name, notification))
-            return notices.first { $0.user == name && isWanted($0.notice, by: name, policy) }?.notice
-        }
-        if let notice = await look() { return notice }
-        // No other server looks again, so this one must know everything that the user wished before.
-        await microblog.notifications.waitForWishes(of: name)
-        return await look()
+        let notices = await microblog.notifications.notices(toldBy: .told(name, notification))
+        return notices.first { $0.user == name && isWanted($0.notice, by: name, policy) }?.notice
     }
 
     private func isWanted(_ notice: ShownNotification, by name: AccountName, _ policy: PushSubscription.Policy) -> Bool

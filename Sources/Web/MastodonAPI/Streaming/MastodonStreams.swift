@@ -78,7 +78,6 @@ package final class MastodonStreams: Sendable {
         switch change {
         case .posted(let post):
             let hasMoved = state.withLock { $0.moving.remove(post.id) != nil }
-            await microblog.notifications.waitForPost(of: post.id, by: post.user, isChanged: hasMoved)
             await tell(hasMoved ? "status.update" : "update", of: post.id, by: post.user, listeners)
             if hasMoved { return }
             if post.visibility == .direct {
@@ -87,17 +86,14 @@ package final class MastodonStreams: Sendable {
                 }
             }
         case .changed(let post):
-            await microblog.notifications.waitForPost(of: post.id, by: post.user, isChanged: true)
             await tell("status.update", of: post.id, by: post.user, listeners)
-        case .fact(.boost(let name, _, let author), let id):
-            for name in [name, author] { await microblog.notifications.waitForBlocks(of: name) }
+        case .fact(.boost(let name, _, _), let id):
             await tell("update", of: id, by: name, listeners)
         case .removed(let id, let author, let readers):
-            if await microblog.notifications.hasMoved(id) {
+            if microblog.notifications.hasMoved(id) {
                 state.withLock { _ = $0.moving.insert(id) }
                 return
             }
-            await microblog.notifications.waitForBlocks(of: author)
             // Posts from elsewhere are on no public timeline.
             let wasPublic = readers == nil && microblog.federation.person(author) == nil
             // Do not report the deletion to people who could not see the post. The id would tell them when it was written.

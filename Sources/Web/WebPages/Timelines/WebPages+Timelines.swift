@@ -42,7 +42,7 @@ extension WebPages {
             return moved
         }
         let (position, isStale) = try await readingAnyway(status) { (consistency) async throws(Failure) in
-            try await microblog.timelines.catchUp(consistency)
+            try await microblog.database.catchUp(consistency)
         }
         positions.advance(to: position)
         // Every request needs the steps above. The rest is the same for all viewers who are not signed in, so it is cached.

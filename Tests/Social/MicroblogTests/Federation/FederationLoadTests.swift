@@ -18,8 +18,7 @@ struct FederationLoadTests {
             try await site.test.following(other, store) {
                 store.gate.open(false)
                 _ = try await site.federation.store([FetchedNote(note, by: bea)])
-                // Each look at the newest posts asks two questions.
-                store.gate.close(forQuestions: 5)
+                store.gate.closeUntilAwaited()
                 let act = VerifiedActivity(.post(note, answers: answered), by: bea, id: note.id, digest: [1])
                 #expect(await other.federation.apply(act) == .done)
                 try await eventually("the reply is news") { site.federation.post(uri: note.id)?.isFetched == false }
@@ -37,9 +36,8 @@ struct FederationLoadTests {
                 store.gate.open(false)
                 try await site.blog.relationships.relate(AccountName(name), .follow, true, as: site.alice)
                 #expect(!other.federation.hasAsked("alice", toFollow: name))
-                // Each look at the newest facts asks three questions.
-                store.gate.close(forQuestions: 12)
-                try await other.federation.catchUp()
+                store.gate.closeUntilAwaited()
+                try await other.database.catchUp(.linearizable)
                 #expect(other.federation.hasAsked("alice", toFollow: name))
             }
         }

@@ -83,7 +83,6 @@ struct FederationSendingTests {
             for _ in 1...400 { _ = try await bob.write(act, to: FederationSpaces.out, key: nil) }
             let (post, began) = (try await site.post("hello"), ContinuousClock.now)
             for await one in news { if case .written(let act) = one, act.object == post.rawValue { break } }
-            // The index is asked for each post that it may still get, for 200 ms.
             #expect(ContinuousClock.now - began < .seconds(60))
         }
     }
