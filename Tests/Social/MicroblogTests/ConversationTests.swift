@@ -169,7 +169,7 @@ struct ConversationTests {
         state.change(.block(by: "bob", "ann"), 3, isPresent: true)
         #expect(state.conversationNews(for: "ann").unread == 0)
         let ann = Account(id: TupleID(4), name: "ann", role: .moderator)
-        state.add(StoredTuple(id: ann.id, tuple: Tuple(ann.fields)))
+        state.change(account: StoredTuple(id: ann.id, tuple: Tuple(ann.fields)), isPresent: true)
         #expect(state.conversationNews(for: "ann").unread == 1)
     }
 }

@@ -165,7 +165,7 @@ struct FollowRequestTests {
         var state = BlogIndex.State()
         for (number, name) in Self.people.dropLast().enumerated() {
             let account = Account(id: TupleID(UInt64(number) + 1), name: name)
-            state.add(StoredTuple(id: account.id, tuple: Tuple(account.fields)))
+            state.change(account: StoredTuple(id: account.id, tuple: Tuple(account.fields)), isPresent: true)
         }
         let setting = FederationSetting(.on, at: "https://blog.example").fields
         _ = state.apply(event(9, setting, in: BlogSpaces.settings))
@@ -241,7 +241,7 @@ struct FollowRequestTests {
         }
         for (old, new) in zip(view(old), view(new)) { #expect(old == new) }
         for (id, tuple) in left { _ = old.apply(event(id, tuple.fields, in: tuple.space, isPresent: false)) }
-        #expect(old.followers.isEmpty && old.requests.waiting.isEmpty && old.requests.asked.isEmpty)
+        #expect(old.followers.followed.isEmpty && old.requests.waiting.isEmpty && old.requests.asked.isEmpty)
         #expect(old.repeated.isEmpty)
     }
 
@@ -252,6 +252,6 @@ struct FollowRequestTests {
         #expect(state.person("ann")?.following["bot@machine"] == 7)
         let setting = FederationSetting(.on, at: "https://blog.example").fields
         _ = state.apply(event(9, setting, in: BlogSpaces.settings))
-        #expect(state.hasAsked("ann", toFollow: "bot@machine") && state.followers.isEmpty)
+        #expect(state.hasAsked("ann", toFollow: "bot@machine") && state.followers.followed.isEmpty)
     }
 }

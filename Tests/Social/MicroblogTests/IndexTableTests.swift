@@ -37,7 +37,7 @@ struct IndexTableTests {
         #expect(state.facts.edits(by: "ann").map(\.message) == ["before"] && state.facts.edits(by: "bob").isEmpty)
         for (id, fact) in zip(UInt64(100)..., facts) { state.change(fact, id, isPresent: false) }
         #expect(zip(UInt64(100)..., facts).allSatisfy { state.facts[$0.0] == nil })
-        #expect(state.marks.isEmpty && state.quotes.isEmpty && state.followers.isEmpty)
+        #expect(state.marks.isEmpty && state.quotes.isEmpty && state.followers.followed.isEmpty)
     }
 
     @Test("includes posts that not every client may read")

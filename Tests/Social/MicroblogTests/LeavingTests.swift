@@ -160,7 +160,7 @@ struct LeavingTests {
             try await blog.accounts.finishDeletion(of: account)
             #expect(try await tuples(naming: "dora", test).count == 1)
             try await eventually("the profile is empty") {
-                blog.index.read { $0.deletedAccounts["dora"]?.profile } == Profile()
+                blog.index.read { $0.accounts.deleted["dora"]?.profile } == Profile()
             }
 
             account.profile = Profile()

@@ -266,7 +266,7 @@ struct PolicyBypassTests {
             let after = blog.index.read { ($0.topics.topics.count, $0.people.count) }
             // At most one post's words at a time; and mallory.
             #expect(after.0 <= before.0 + 52 && after.1 <= before.1 + 2, "\(before) \(after)")
-            #expect(blog.index.read { $0.marks.isEmpty && $0.followers.count == 1 })
+            #expect(blog.index.read { $0.marks.isEmpty && $0.followers.followed.count == 1 })
         }
     }
 

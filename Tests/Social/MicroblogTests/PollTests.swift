@@ -191,9 +191,9 @@ struct PollTests {
                     .poll))
         }
         var state = BlogIndex.State()
-        for time: UInt64 in 1...2_500 { state.pollEnds.add(time, at: time) }
+        for time: UInt64 in 1...2_500 { state.polls.schedule(end: time, of: time, isPresent: true) }
         state.endPolls(upTo: 2_499)
-        #expect(state.pollEnds.due(at: 9_999).map(\.time) == [2_500])
+        #expect(state.polls.ends.due(at: 9_999).map(\.time) == [2_500])
     }
 
     @Test("are counted once for all who look on, until somebody votes or they ask something else")

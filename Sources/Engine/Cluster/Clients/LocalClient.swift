@@ -245,7 +245,8 @@ final class LocalClient: Sendable {
     func follow(
         _ spaces: [String], as credential: Credential
     ) async throws(Failure) -> (state: StateMachine, feed: any ChangeFeed) {
-        try await onReplica { [feeds] replica throws(Failure) in feeds.open(spaces, of: replica.machine, as: credential) }
+        try await onReplica { [feeds] replica throws(Failure) in feeds.open(spaces, of: replica.machine, as: credential)
+        }
     }
 
     private final class Box<Value: Sendable>: Sendable {

@@ -90,7 +90,7 @@ extension AccountService {
         while !Task.isCancelled {
             let waiting = index.read { state in
                 // Somebody may have followed the account just when it was deleted.
-                state.deletedAccounts.values.filter { !finished.contains($0.id) || state.isWanted($0.name) }
+                state.accounts.deleted.values.filter { !finished.contains($0.id) || state.isWanted($0.name) }
             }
             for account in waiting where (try? await finishDeletion(of: account)) != nil {
                 finished.insert(account.id)

@@ -16,7 +16,7 @@ package struct AccountService: BlogService {
     /// - before: only accounts that are older than this one.
     package func people(like text: String, limit: Int, before: TupleID? = nil) -> [Account] {
         let key = AccountName(text).key
-        let found = index.read(\.accounts).filter { known, account in
+        let found = index.read(\.accounts.byKey).filter { known, account in
             known.hasPrefix(key) && before.map { account.id < $0 } ?? true
         }
         return Array(found.values.sorted { $0.id > $1.id }.prefix(limit))
@@ -33,7 +33,7 @@ package struct AccountService: BlogService {
     package func account(named name: AccountName) -> Account? { index.read { $0.account(name) } }
 
     /// Whether there was an account with this name. The name stays taken.
-    package func isDeleted(_ name: AccountName) -> Bool { index.read { $0.deletedAccounts[name.key] != nil } }
+    package func isDeleted(_ name: AccountName) -> Bool { index.read { $0.accounts.deleted[name.key] != nil } }
 
     /// The people whom a text mentions. A mention of nobody is left out.
     package func people(mentionedIn text: String) -> [Account] {
@@ -47,10 +47,10 @@ package struct AccountService: BlogService {
     /// The account with an id that a client sent. Some clients in browsers store it as a double, which loses the last digits.
     package func account(_ id: UInt64) -> Account? {
         index.read { state in
-            if let key = state.accountKeys[id] { return state.accounts[key] }
+            if let key = state.accounts.keysByID[id] { return state.accounts[key] }
             guard id >= Account.strangers else {
                 let near = (id - min(id, 64)...id + 64).filter { Double($0) == Double(id) }
-                let keys = near.compactMap { state.accountKeys[$0] }
+                let keys = near.compactMap { state.accounts.keysByID[$0] }
                 return keys.count == 1 ? state.accounts[keys[0]] : nil
             }
             if let remote = state.federation.account(id: id) { return remote }

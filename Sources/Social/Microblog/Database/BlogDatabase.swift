@@ -32,7 +32,7 @@ package final class BlogDatabase: Sendable {
     ///
     /// Anybody can read the secret before there are accounts, so the first account replaces it. The index learns of the new one.
     package func clusterSecret() async throws -> [UInt8] {
-        if let known = index.read({ $0.secret }) { return known }
+        if let known = index.read({ $0.settings.secret }) { return known }
         let steps: [Transaction.Step] = [
             .absent(space: BlogSpaces.settings, .init(Self.secret)),
             .write([.string("secret"), .bytes(Secret.bytes())], to: BlogSpaces.settings),
@@ -59,7 +59,7 @@ package final class BlogDatabase: Sendable {
     }
 
     /// The cluster's secret, as far as this server knows it. It exists wherever there are accounts.
-    package var knownSecret: [UInt8]? { index.read { $0.secret } }
+    package var knownSecret: [UInt8]? { index.read { $0.settings.secret } }
 }
 
 extension Secret {

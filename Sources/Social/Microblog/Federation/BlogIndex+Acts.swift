@@ -45,12 +45,9 @@ extension BlogIndex.State {
         }
         let topic = limited?.topic ?? topics.key(of: place.topic)
         guard isPrivate(topic: topic) else { return true }
-        let closed = topicFacts.filter {
-            $0.value.first == TopicRight.isPrivate && TopicTable.key($0.value[1]) == topic
-        }
         // An imported post has an old id, but its tuple is from the time of the import.
         let written = limited.map { $0.isBackfilled ? $0.tuple : post } ?? post
-        return closed.keys.min().map { written < $0 } ?? true
+        return topicRights.privateSince(topic).map { written < $0 } ?? true
     }
 
     /// The steps that tell other servers what a transaction does.

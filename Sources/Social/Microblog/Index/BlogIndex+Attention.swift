@@ -38,8 +38,7 @@ extension BlogIndex.State {
         case .followOptions:
             guard let other else { return }
             let since = isPresent ? FollowOptions.newsSince(record, id) : nil
-            watchers[other, default: [:]][record.by] = since
-            if watchers[other]?.isEmpty ?? false { watchers[other] = nil }
+            followers.set(watcher: record.by, of: other, since: since)
             guard let since, let posts = self.person(other)?.posts else { return }
             // While the index is being built, it reads the posts before these records.
             var news: [UInt64] = []
@@ -57,11 +56,13 @@ extension BlogIndex.State {
 
     /// Notifies the users who want to hear of this author's posts.
     mutating func tellWatchers(of author: AccountName, posted post: UInt64) {
-        for (name, since) in watchers[author] ?? [:] where since < post { tell(name, that: author, posted: post) }
+        for (name, since) in followers.watchers[author] ?? [:] where since < post {
+            tell(name, that: author, posted: post)
+        }
     }
 
     mutating func retractFromWatchers(of author: AccountName, posted post: UInt64) {
-        for name in (watchers[author] ?? [:]).keys { retract(name, post, only: .status) }
+        for name in (followers.watchers[author] ?? [:]).keys { retract(name, post, only: .status) }
     }
 
     private mutating func tell(_ name: AccountName, that author: AccountName, posted post: UInt64) {

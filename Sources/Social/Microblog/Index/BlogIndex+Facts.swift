@@ -68,7 +68,7 @@ extension BlogIndex.State {
     private mutating func show(_ details: PostDetails, in post: UInt64, by name: AccountName, isPresent: Bool) {
         // The post may still have this poll: in another tuple with details, or in its own tuple if it got a warning.
         if isPresent || self.details(of: post)?.poll?.end != details.poll?.end {
-            schedule(endOf: details.poll, in: post, isPresent: isPresent)
+            polls.schedule(end: details.poll?.end, of: post, isPresent: isPresent)
         }
         for image in details.images {
             // The tuple of a limited post states which images it shows now.
@@ -131,7 +131,7 @@ extension BlogIndex.State {
         case .record(let record):
             people[number(of: record.by)].records[record.kind, default: [:]][id] = isPresent ? record : nil
             attend(record, id, isPresent: isPresent)
-            if let vote = Vote(record, id: id) { change(vote, isPresent: isPresent) }
+            if let vote = Vote(record, id: id) { polls.change(vote, isPresent: isPresent) }
             if let later = ScheduledPost(record, id: TupleID(id)) { schedule(later, isPresent: isPresent) }
             arrange(record, id, isPresent: isPresent)
             decide(by: record, id, isPresent: isPresent)

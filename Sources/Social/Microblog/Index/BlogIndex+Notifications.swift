@@ -193,7 +193,8 @@ extension BlogIndex.State {
             return !person.notifications.hasMention(notification.id)
         case .status:
             // The wish counts only while the user follows the author: earlier servers left it in place after an unfollow.
-            guard person.following[author] != nil, let since = watchers[author]?[person.name], since < post else {
+            guard person.following[author] != nil, let since = followers.watchers[author]?[person.name], since < post
+            else {
                 return false
             }
             // An answer to somebody else is half a conversation.

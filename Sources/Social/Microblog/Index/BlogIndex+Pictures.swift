@@ -49,7 +49,7 @@ extension BlogIndex.State {
 
     /// An image with its address, for a reader who may see it. For others than the owner, it works as long as a post shows the image.
     func shown(_ image: AttachedPicture, of owner: AccountName, for reader: AccountName?) -> ShownPicture {
-        if let proxied = image.proxied(of: owner, secret) { return proxied }
+        if let proxied = image.proxied(of: owner, settings.secret) { return proxied }
         let id = image.id.rawValue
         let isForAll = isShown(picture: id, of: owner, to: nil)
         return shown(
@@ -71,7 +71,7 @@ extension BlogIndex.State {
     ) -> ShownPicture {
         let id = image.id.rawValue
         var signature = ""
-        if let secret, let readers {
+        if let secret = settings.secret, let readers {
             signature = "?key=\(Self.key(ofPicture: id, of: owner, for: readers, secret))"
         }
         var shown = ShownPicture(image: image, address: "/media/\(id)\(signature)")
@@ -95,7 +95,7 @@ extension BlogIndex.State {
 
     /// The image of a reported post, if the signature was made for moderators.
     func reportedPicture(_ image: UInt64, key: String) -> PictureRecord? {
-        guard let record = media.reported[image]?.values.first, let secret else { return nil }
+        guard let record = media.reported[image]?.values.first, let secret = settings.secret else { return nil }
         let right = Self.key(ofPicture: image, of: record.owner, for: .moderators, secret)
         return Secret.isSame(key.utf8, right.utf8) ? record : nil
     }

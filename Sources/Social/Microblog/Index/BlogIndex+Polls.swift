@@ -22,19 +22,6 @@ package struct PollResults: Equatable, Sendable {
 }
 
 extension BlogIndex.State {
-    /// Each user's first vote counts, until the question changes.
-    mutating func change(_ vote: Vote, isPresent: Bool) {
-        knownVotes.forget(vote.post)
-        let known = votes[vote.post]?[vote.by]
-        if isPresent {
-            if let known, known.question == vote.question, known.id < vote.id { return }
-            votes[vote.post, default: [:]][vote.by] = vote
-        } else if known?.id == vote.id {
-            votes[vote.post]?[vote.by] = nil
-            if votes[vote.post]?.isEmpty ?? false { votes[vote.post] = nil }
-        }
-    }
-
     /// Returns a test whether a vote counts. Any program may write votes in its user's name, so the rules are checked here again.
     private func isCounted(in poll: Poll, of post: UInt64) -> (Vote) -> Bool {
         let (isGiven, isForAll) = (isGiven(in: poll, of: post), isForAll(post))
@@ -54,35 +41,31 @@ extension BlogIndex.State {
         let (author, isCounted) = (author(ofPost: post), isCounted(in: poll, of: post))
         let count = {
             var results = PollResults(poll)
-            for vote in (votes[post] ?? [:]).values where isCounted(vote) {
+            for vote in (polls.votes[post] ?? [:]).values where isCounted(vote) {
                 results.voters += 1
                 for choice in vote.choices { results.votes[choice] += 1 }
             }
             return results
         }
-        var results = isForAll(post) ? knownVotes.results(of: poll, in: post, by: author, count) : count()
-        if let reader, let own = votes[post]?[reader], isCounted(own) { results.ownChoices = own.choices }
+        var results = isForAll(post) ? polls.known.results(of: poll, in: post, by: author, count) : count()
+        if let reader, let own = polls.votes[post]?[reader], isCounted(own) { results.ownChoices = own.choices }
         results.isOpenToReader = reader != nil && reader != author && results.ownChoices.isEmpty
         return results
     }
 
     /// The user's posts with polls in which others voted.
-    func polls(by name: AccountName) -> [TupleID] { votes.keys.filter { author(ofPost: $0) == name }.map(TupleID.init) }
+    func polls(by name: AccountName) -> [TupleID] {
+        polls.votes.keys.filter { author(ofPost: $0) == name }.map(TupleID.init)
+    }
 
     // MARK: - The end of polls
-
-    /// Adds the end of a post's poll to the agenda, or removes it.
-    mutating func schedule(endOf poll: Poll?, in post: UInt64, isPresent: Bool) {
-        guard let poll else { return }
-        if isPresent { pollEnds.add(post, at: poll.end) } else { pollEnds.remove(post, at: poll.end) }
-    }
 
     /// Notifies the authors and voters of polls that have ended.
     mutating func endPolls(upTo now: UInt64) {
         // All polls are handled now. If some were left over when the index is built, they would count as news a second later.
-        while case let due = pollEnds.due(at: now), !due.isEmpty {
+        while case let due = polls.ends.due(at: now), !due.isEmpty {
             for (post, end) in due {
-                pollEnds.remove(post, at: end)
+                polls.schedule(end: end, of: post, isPresent: false)
                 tellOfEnd(end, ofPollIn: post)
             }
         }
@@ -94,7 +77,7 @@ extension BlogIndex.State {
         let id = clock.firstID(at: end).rawValue | 0x8000 | (post >> 16 ^ post) & 0x7fff
         let notification = BlogIndex.Notification(id: id, kind: .poll, from: author, post: post, pollEnd: end)
         // Whether a voter may still see the post is checked when the notification is read.
-        let voters = (votes[post] ?? [:]).values.filter(isGiven(in: poll, of: post)).map(\.by)
+        let voters = (polls.votes[post] ?? [:]).values.filter(isGiven(in: poll, of: post)).map(\.by)
         for name in [author] + voters { tell(name, notification) }
     }
 }

@@ -97,7 +97,7 @@ extension BlogIndex.State {
         for image in new.details.images where new.remote == nil {
             picture(image.id.rawValue, in: id, by: post.user, isPresent: true)
         }
-        schedule(endOf: new.isBackfilled ? nil : new.details.poll, in: id, isPresent: true)
+        polls.schedule(end: new.isBackfilled ? nil : new.details.poll?.end, of: id, isPresent: true)
         if new.visibility == .direct { list(direct: id, for: new.audienceHere + [post.user], isPresent: true) }
     }
 
@@ -118,7 +118,7 @@ extension BlogIndex.State {
             for image in old.details.images where !isRemote {
                 picture(image.id.rawValue, in: id, by: author, isPresent: false)
             }
-            schedule(endOf: old.details.poll, in: id, isPresent: false)
+            polls.schedule(end: old.details.poll?.end, of: id, isPresent: false)
             if old.visibility == .direct {
                 list(direct: id, for: old.audience.filter { !$0.isRemote } + [author], isPresent: false)
             }

@@ -6,7 +6,9 @@ extension BlogIndex.State {
     func previewedLink(in parts: [MessagePart]) -> PreviewedLink? {
         for case .link(let address) in parts {
             guard let link = PreviewedLink(address) else { continue }
-            if !addresses.values.contains(where: { PreviewedLink.host(of: $0.address) == link.host }) { return link }
+            if !settings.addresses.values.contains(where: { PreviewedLink.host(of: $0.address) == link.host }) {
+                return link
+            }
         }
         return nil
     }

@@ -5,36 +5,9 @@ import TupleSpace
 extension BlogIndex.State {
     /// - id: the id of the tuple that states the right.
     mutating func changeRights(by id: UInt64, _ fields: [String], isPresent: Bool) {
-        guard fields.count >= 2 else { return }
-        if isPresent {
-            topicFacts[id] = fields
-        } else {
-            // A tuple can end twice: a session takes and holds it, and then its lease expires. Another tuple may also state the same right.
-            guard topicFacts.removeValue(forKey: id) != nil, !topicFacts.values.contains(fields) else { return }
-        }
-        var rights = topicRights[TopicTable.key(fields[1])] ?? .init()
-        func change(_ names: inout [AccountName]) {
-            let name = AccountName(fields[2])
-            names.removeAll { $0 == name }
-            if isPresent { names.append(name) }
-        }
-        switch (fields[0], fields.count) {
-        case (TopicRight.restricted, 2): rights.isRestricted = isPresent
-        case (TopicRight.isPrivate, 2):
-            if rights.isPrivate != isPresent { count(postsUnder: TopicTable.key(fields[1]), asClosed: isPresent) }
-            rights.isPrivate = isPresent
-        case (TopicRight.poster, 3): change(&rights.posters)
-        case (TopicRight.reader, 3): change(&rights.readers)
-        default: return
-        }
-        let key = TopicTable.key(fields[1])
-        topicRights[key] = rights
+        guard let (key, wasPrivate) = topicRights.change(fields, id, isPresent: isPresent) else { return }
+        if isPrivate(topic: key) != wasPrivate { count(postsUnder: key, asClosed: !wasPrivate) }
         knownConversations.forgetAll()
-        if !rights.isRestricted, !rights.isPrivate {
-            topicNames[key] = nil
-        } else if isPresent, fields.count == 2 {
-            topicNames[key] = Spelling.written([topicNames[key], fields[1]].compactMap { $0 })
-        }
     }
 
     func isPrivate(topic key: String) -> Bool { topicRights[key]?.isPrivate ?? false }
@@ -56,7 +29,7 @@ extension BlogIndex.State {
     func ownName(ofTopic name: String) -> String {
         let plain = PostRules.plain(topic: name)
         // A topic that an admin closed as `#board` keeps this name.
-        return topicNames[TopicTable.key(name)] ?? topicNames[TopicTable.key(plain)] ?? plain
+        return topicRights.names[TopicTable.key(name)] ?? topicRights.names[TopicTable.key(plain)] ?? plain
     }
 
     /// The name of a topic to read: `#tea` means tea, unless there are posts whose topic is literally `#tea`.

@@ -1,5 +1,4 @@
 import Blobs
-import Federation
 import Synchronization
 import TupleSpace
 
@@ -12,12 +11,7 @@ package final class BlogIndex: Sendable {
         var people: [Person] = []
         var numbers: [AccountName: Int32] = [:]
         var topics = TopicTable()
-        /// The rights of restricted and private topics, by topic key.
-        var topicRights: [String: TopicRights] = [:]
-        /// The fields of the tuples that give these rights, by tuple id.
-        var topicFacts: [UInt64: [String]] = [:]
-        /// The names of these topics, spelled as in the tuples with the rights, by topic key.
-        var topicNames: [String: String] = [:]
+        var topicRights = TopicAccess()
         var posts = PostTable()
         /// All public posts.
         var everything = IDList()
@@ -29,21 +23,8 @@ package final class BlogIndex: Sendable {
         var quotes: [UInt64: IDList] = [:]
         /// All posts that answer another one.
         var allAnswers = IDList()
-        var accounts: [String: Account] = [:]
-        /// The keys in `accounts` and `deletedAccounts`, by tuple id.
-        var accountKeys: [UInt64: String] = [:]
-        /// By account key. The clean-up after deleted accounts reads them. For all other code, these names do not exist.
-        var deletedAccounts: [String: Account] = [:]
-        /// By the digest of the session's token.
-        var sessions: [TokenDigest: SessionRecord] = [:]
-        /// The cluster's secret for signatures; nil until it is first needed.
-        var secret: [UInt8]?
-        /// The admins' description of the site, and the id of its tuple.
-        var site = (id: UInt64(0), site: Site())
-        /// The cluster in which a restored site began, and the id of the tuple; nil for other sites.
-        var origin: (id: UInt64, origin: SiteOrigin)?
-        /// The public addresses that servers have or had, by tuple id.
-        var addresses: [UInt64: ServedAddress] = [:]
+        var accounts = AccountTable()
+        var settings = SiteSettings()
         /// Reports that no moderator has resolved yet.
         var openReports: [UInt64: (about: AccountName, reporter: AccountName)] = [:]
         /// By author and image, the posts that show the image, as this author claims. Somebody else may have written the posts.
@@ -57,22 +38,15 @@ package final class BlogIndex: Sendable {
         var media = PictureTable()
         var previews = PreviewTable()
         var federation = FederationIndex()
-        /// By the followed name, the followers, each with the id of the tuple. The followed user need not exist.
-        var followers: [AccountName: [AccountName: UInt64]] = [:]
+        var followers = FollowerTable()
         /// Follows that do not count yet.
         var requests = FollowRequests()
         /// Follows, mutes and blocks that several tuples state.
         var repeated = RepeatedFacts()
         /// Posts for followers that also went to followers at other servers.
         var sharedPosts: Set<UInt64> = []
-        /// By author, the users who want a notification of each new post, each with the id after which they want it.
-        var watchers: [AccountName: [AccountName: UInt64]] = [:]
-        /// By post and voter.
-        var votes: [UInt64: [AccountName: Vote]] = [:]
-        let knownVotes = KnownVotes()
+        var polls = PollTable()
         let knownConversations = KnownConversations()
-        /// Posts with polls, by the end of the poll.
-        var pollEnds = Agenda()
         /// Tuples of scheduled posts, by the time of the post.
         var laterPosts = Agenda()
         /// The notifications that the current event causes; nil while the index is being built.
@@ -162,7 +136,7 @@ package final class BlogIndex: Sendable {
         guard progress.isFollowing else { return nil }
         return read { state in
             // The sessions of a suspended user end only a moment after the suspension.
-            guard let session = state.sessions[digest], let account = state.accounts[session.name.key],
+            guard let session = state.accounts.sessions[digest], let account = state.accounts[session.name.key],
                 account.standing == .active
             else { return nil }
             return SignedInUser(account: account, session: session)
@@ -229,7 +203,7 @@ extension BlogIndex.State {
         facts.add(name)
         people.append(BlogIndex.Person(name: name))
         // A user can have followers before this entry exists.
-        for follower in followers[name, default: [:]].keys {
+        for follower in (followers[name] ?? [:]).keys {
             if let number = numbers[follower] { people[Int(number)].followed.append(place) }
         }
         return people.count - 1
@@ -237,120 +211,13 @@ extension BlogIndex.State {
 
     func person(_ name: AccountName) -> BlogIndex.Person? { numbers[name].map { people[Int($0)] } }
 
-    mutating func apply(_ event: Event) -> BlogChange? {
-        let (id, fields) = (event.tuple.id.rawValue, event.tuple.tuple.fields)
-        let isPresent = event.kind.makesVisible
-        switch event.space {
-        case BlogSpaces.posts, BlogSpaces.limited:
-            return change(Post(event.tuple, in: event.space), event, isPresent: isPresent)
-        case BlogSpaces.accounts:
-            if isPresent { add(event.tuple) } else { remove(account: id) }
-            return nil
-        case BlogSpaces.sessions:
-            guard let session = SessionRecord(event.tuple) else { return nil }
-            sessions[session.digest] = isPresent ? session : nil
-            return nil
-        case BlogSpaces.topics:
-            changeRights(by: id, fields.compactMap(\.text), isPresent: isPresent)
-            return nil
-        case BlogSpaces.reports:
-            if let copy = ReportedPost(event.tuple) {
-                media.set(copy, isPresent: isPresent)
-                return nil
-            }
-            // Resolved reports have one more field, as long as that can be undone.
-            let former = openReports.removeValue(forKey: id)
-            if isPresent, fields.count == 5, let name = fields[0].name, let reporter = fields[1].name {
-                openReports[id] = (name, reporter)
-                // The reporter's account was deleted, so nothing may name them any more. That is no news.
-                if former != nil { retractFromModerators(ofReport: id) }
-                tellModerators(ofReport: id, by: reporter)
-                if former != nil { told?.removeAll { $0.notification.id == id } }
-            }
-            return .reported
-        case FederationSpaces.people, FederationSpaces.rules:
-            federation.change(event.space, event.tuple, isPresent: isPresent, secret)
-            if event.kind == .expire, let person = RemotePerson(fields), hasPosts(by: AccountName(person.name)) {
-                federation.miss(person)
-            }
-            if event.space == FederationSpaces.people { decide(byTupleElsewhere: fields, id, isPresent: isPresent) }
-            return nil
-        case BlogSpaces.settings:
-            if federation.change(setting: fields, id, isPresent: isPresent) {
-                noteFederation()
-                return nil
-            }
-            if let site = Site(fields) {
-                // A newer tuple may have replaced the one that is removed.
-                if isPresent { self.site = (id, site) } else if self.site.id == id { self.site = (0, Site()) }
-                return nil
-            }
-            if let origin = SiteOrigin(fields) {
-                if isPresent { self.origin = (id, origin) } else if self.origin?.id == id { self.origin = nil }
-                return nil
-            }
-            if let address = ServedAddress(fields) {
-                addresses[id] = isPresent ? address : nil
-                return nil
-            }
-            if let choice = PreviewChoice(fields) {
-                previews.set(choice, id, isPresent: isPresent)
-                return nil
-            }
-            guard fields.count == 2, fields[0].text == "secret", let bytes = fields[1].bytes else { return nil }
-            if isPresent { secret = bytes } else if secret == bytes { secret = nil }
-            return nil
-        case BlogSpaces.media:
-            media.set(id, isPresent ? PictureRecord(fields) : nil)
-            return PreviewCard(fields).flatMap { change($0, id, isPresent: isPresent) }
-        case BlogSpaces.relations, BlogSpaces.own:
-            var gone: BlogChange?
-            let old = facts[id]
-            requests.forget(oldTuple: id)
-            if let old {
-                switch old {
-                case .boost(let name, let post, _):
-                    gone = .removed(event.tuple.id, by: name, readers: readers(of: post))
-                // Apps must reload their filters after a deletion, too.
-                case .record(let record) where record.kind == .filter: gone = .fact(old, id: event.tuple.id)
-                // Apps show the quoted post again.
-                case .withdrawnQuote: gone = .fact(old, id: event.tuple.id)
-                default: break
-                }
-                change(old, id, isPresent: false)
-            }
-            guard isPresent, let fact = Fact(fields), fact.space == event.space,
-                !requests.mustRenew(fact, insteadOf: old, event)
-            else { return gone }
-            change(fact, id, isPresent: true)
-            return .fact(fact, id: event.tuple.id)
-        default: return nil
-        }
-    }
-
     // MARK: - Accounts
-
-    mutating func add(_ stored: StoredTuple) {
-        guard let account = Account(stored) else { return }
-        let key = account.name.key
-        accountKeys[account.id.rawValue] = key
-        let isDeleted = account.standing == .deleted
-        accounts[key] = isDeleted ? nil : account
-        deletedAccounts[key] = isDeleted ? account : nil
-        // Moderators also see the posts of users who block them.
-        knownConversations.forget([account.name])
-        tellOfOpenReports(account)
-    }
-
-    private mutating func remove(account id: UInt64) {
-        if let key = accountKeys.removeValue(forKey: id) { (accounts[key], deletedAccounts[key]) = (nil, nil) }
-    }
 
     /// The account with this name, ignoring case. A name that has posts but no account belongs to a stranger.
     func account(_ name: AccountName) -> Account? {
         let key = name.key
         if let account = accounts[key] ?? federation.account(named: name) { return account }
-        return deletedAccounts[key] != nil || person(name)?.posts.isEmpty ?? true ? nil : .stranger(name)
+        return accounts.deleted[key] != nil || person(name)?.posts.isEmpty ?? true ? nil : .stranger(name)
     }
 
     /// The author whom a reader means: `ANN` and `@ann` mean ann, unless there are posts by exactly that name.

@@ -146,8 +146,7 @@ extension BlogIndex.State {
         guard former != now else { return }
         let person = number(of: name)
         people[person].following[other] = now
-        followers[other, default: [:]][name] = now
-        if followers[other]?.isEmpty ?? false { followers[other] = nil }
+        followers.set(follower: name, of: other, to: now)
         if let place = numbers[other] {
             if former == nil { people[person].followed.append(place) }
             if now == nil { people[person].followed.removeAll { $0 == place } }
@@ -225,7 +224,7 @@ extension BlogIndex.State {
     mutating func noteFederation() {
         guard !requests.knowsOthers, federation.setting != nil else { return }
         requests.knowsOthers = true
-        for name in followers.keys where name.isRemote { settle(allFollowsOf: name) }
+        for name in followers.followed where name.isRemote { settle(allFollowsOf: name) }
     }
 
     // MARK: - Reading

@@ -35,7 +35,7 @@ extension NotificationService {
             if state.claims(of: post)?.quoted != nil { return true }
             guard let person = state.person(reader) else { return false }
             return state.author(ofPost: post) == reader || person.bookmarked.contains(post)
-                || state.votes[post]?[reader] != nil
+                || state.polls.votes[post]?[reader] != nil
                 || !(person.records[.filter] ?? [:]).isEmpty || !(person.records[.mutedThread] ?? [:]).isEmpty
                 || state.isMarked(post, .favourite, by: reader) || state.isMarked(post, .boost, by: reader)
         }

@@ -22,7 +22,8 @@ extension NotificationService {
         index.read { state in
             let records = state.person(name)?.records[.push] ?? [:]
             return records.sorted { $0.key > $1.key }.compactMap { id, record -> StoredSubscription? in
-                guard let subscription = PushSubscription(record), let session = state.sessions[subscription.session],
+                guard let subscription = PushSubscription(record),
+                    let session = state.accounts.sessions[subscription.session],
                     session.name == name, session.scopes.allow("push")
                 else { return nil }
                 return (TupleID(id), subscription)

@@ -78,7 +78,9 @@ extension PictureService {
                 // After all posts with the picture are deleted, only its owner's key is valid.
                 (state.isPosted(picture: id.rawValue, of: owner) ? [.owner, .readers] : [.owner]).compactMap {
                     (readers: BlogIndex.State.PictureReaders) in
-                    state.secret.map { BlogIndex.State.key(ofPicture: id.rawValue, of: owner, for: readers, $0) }
+                    state.settings.secret.map {
+                        BlogIndex.State.key(ofPicture: id.rawValue, of: owner, for: readers, $0)
+                    }
                 }
             )
         }

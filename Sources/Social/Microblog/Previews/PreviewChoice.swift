@@ -28,7 +28,7 @@ package enum PreviewChoice: String, Sendable {
 
 extension BlogIndex.State {
     var makesPreviews: Bool {
-        PreviewChoice.makesPreviews(previews.choice?.choice, at: addresses.values.lazy.map(\.address))
+        PreviewChoice.makesPreviews(previews.choice?.choice, at: settings.addresses.values.lazy.map(\.address))
     }
 }
 

@@ -21,7 +21,7 @@ extension RelationshipService {
         let former = PersonalRecord.template(.followOptions, by: name, of: .name(other), more: 1)
         let taken = Transaction.Step.takeIfAny(space: BlogSpaces.own, .init(former))
         guard followOptions != FollowOptions() else { return [taken] }
-        let since = index.read { $0.watchers[other]?[name] }
+        let since = index.read { $0.followers.watchers[other]?[name] }
         return [taken, followOptions.record(of: other, by: name, newsSince: since).written]
     }
 

@@ -84,7 +84,7 @@ extension RelationshipService {
             func isPresent(_ name: AccountName) -> Bool { name.host?.lowercased() == host }
             let following = Array((state.person(user.name)?.following ?? [:]).keys)
             let followed = following + (state.requests.asked[user.name] ?? [])
-            let followers = [state.followers, state.requests.waiting].flatMap { ($0[user.name] ?? [:]).keys }
+            let followers = [state.followers[user.name], state.requests.waiting[user.name]].flatMap { ($0 ?? [:]).keys }
             return (followed.filter(isPresent).sorted(), followers.filter(isPresent).sorted())
         }
         for name in followed { try await unfollow(name, as: user) }

@@ -136,8 +136,8 @@ struct LatestState: Equatable, Sendable {
 extension LatestState {
     /// Replaces everything that the index has, too.
     mutating func update(from index: BlogIndex.State) {
-        sessions = index.sessions
-        accounts = index.accounts.merging(index.deletedAccounts, uniquingKeysWith: { active, _ in active })
+        sessions = index.accounts.sessions
+        accounts = index.accounts.byKey.merging(index.accounts.deleted, uniquingKeysWith: { active, _ in active })
             .mapValues { Standing(role: $0.role, standing: $0.standing) }
         // Posts from other servers expire by themselves. A restore must not take that for deletions.
         let remote = index.federation.posts

@@ -292,7 +292,7 @@ extension BlogIndex.State {
         // People who are deleted or suspended are signed out, too. Posts go only with a deleted account.
         var gone: Set<AccountName> = []
         var deleted: Set<AccountName> = []
-        for (key, account) in accounts.sorted(by: { $0.key < $1.key }) where account.standing == .active {
+        for (key, account) in accounts.byKey.sorted(by: { $0.key < $1.key }) where account.standing == .active {
             guard clock.time(of: account.id) <= later.time else { continue }
             guard let new = later.accounts[key], new.standing != .deleted else {
                 gone.insert(account.name)
@@ -312,7 +312,8 @@ extension BlogIndex.State {
             }
         }
         // Some browsers may have been away for so long that their sessions expired. To end those again does no harm.
-        for session in sessions.values.sorted(by: { $0.id < $1.id }) where later.sessions[session.digest] == nil {
+        for session in accounts.sessions.values.sorted(by: { $0.id < $1.id })
+        where later.sessions[session.digest] == nil {
             guard clock.time(of: session.id) <= later.time, !gone.contains(session.name) else { continue }
             var deed = UndoneDeed(.signOut, session.name, detail: session.application)
             deed.session = session.digest

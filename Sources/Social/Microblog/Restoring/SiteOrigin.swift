@@ -41,7 +41,7 @@ extension RestoreService {
     /// id. Otherwise everybody would be signed out, and feed readers would show all posts as new.
     /// - cluster: the id of the present cluster.
     package func siteID(in cluster: String) async -> String {
-        let known = index.isReady ? index.read { $0.origin?.origin } : try? await storedOrigin(.local)
+        let known = index.isReady ? index.read { $0.settings.origin?.origin } : try? await storedOrigin(.local)
         return known?.cluster ?? restored?.cluster ?? cluster
     }
 

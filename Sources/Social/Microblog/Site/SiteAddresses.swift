@@ -28,7 +28,7 @@ extension SiteService {
     /// All public addresses that the servers have or had. Without accounts there are none, because anybody could write such records.
     package var knownAddresses: [String] {
         guard accounts.isKnownToHaveAccounts else { return [] }
-        return Set(index.read { $0.addresses }.values.map(\.address)).sorted()
+        return Set(index.read { $0.settings.addresses }.values.map(\.address)).sorted()
     }
 
     /// The addresses that none of these servers has any more. While servers are restarted one by one with a new address, the old one is still in use:
@@ -56,7 +56,7 @@ extension SiteService {
 extension BlogIndex.State {
     /// The last record of each server.
     fileprivate var latestAddresses: [String: ServedAddress] {
-        let oldestFirst = addresses.sorted { $0.key < $1.key }.map { ($0.value.server, $0.value) }
+        let oldestFirst = settings.addresses.sorted { $0.key < $1.key }.map { ($0.value.server, $0.value) }
         return Dictionary(oldestFirst) { $1 }
     }
 }

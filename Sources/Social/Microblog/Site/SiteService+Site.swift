@@ -1,11 +1,11 @@
 import TupleSpace
 
 extension SiteService {
-    package var current: Site { index.read { $0.site.site } }
+    package var current: Site { index.read { $0.settings.site.site } }
 
     /// When an admin last changed the site's description, in milliseconds since 1970; nil: never.
     package var siteChanged: UInt64? {
-        let id = index.read { $0.site.id }
+        let id = index.read { $0.settings.site.id }
         return id == 0 ? nil : clock.time(of: TupleID(id))
     }
 

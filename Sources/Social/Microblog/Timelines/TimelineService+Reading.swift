@@ -15,7 +15,7 @@ extension TimelineService {
                 let key = TopicTable.key(name)
                 // To readers who may not see the topic, it must look as if it did not exist.
                 guard state.isVisible(key, to: reader) else { return .topic(PostRules.plain(topic: given)) }
-                return .topic(state.topicNames[key] ?? name)
+                return .topic(state.topicRights.names[key] ?? name)
             }
         }
     }

@@ -32,7 +32,7 @@ extension TimelineService {
         if active.count < limit + offset {
             // This looks at all accounts, so do it without holding the index's lock.
             let known = Set(active)
-            others = index.read(\.accounts).values.filter { !known.contains($0.name) }.sorted { $0.id > $1.id }
+            others = index.read(\.accounts.byKey).values.filter { !known.contains($0.name) }.sorted { $0.id > $1.id }
         }
         return index.read { state in
             let more = others.lazy.map(\.name).filter(state.isInDirectory(for: reader))

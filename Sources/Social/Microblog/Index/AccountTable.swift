@@ -1,0 +1,41 @@
+import TupleSpace
+
+/// The local accounts and their sessions.
+struct AccountTable: Sendable {
+    /// By account key, without deleted accounts.
+    private(set) var byKey: [String: Account] = [:]
+    /// By account key. The clean-up after deleted accounts reads them. For all other code, these names do not exist.
+    private(set) var deleted: [String: Account] = [:]
+    /// The keys in `byKey` and `deleted`, by tuple id.
+    private(set) var keysByID: [UInt64: String] = [:]
+    /// By the digest of the session's token.
+    private(set) var sessions: [TokenDigest: SessionRecord] = [:]
+
+    subscript(key: String) -> Account? { byKey[key] }
+    var values: Dictionary<String, Account>.Values { byKey.values }
+    var count: Int { byKey.count }
+
+    /// Applies a tuple of `BlogSpaces.accounts`.
+    /// - Returns: the account, if it was written or changed.
+    mutating func change(account stored: StoredTuple, isPresent: Bool) -> Account? {
+        guard isPresent else {
+            guard let key = keysByID.removeValue(forKey: stored.id.rawValue) else { return nil }
+            byKey[key] = nil
+            deleted[key] = nil
+            return nil
+        }
+        guard let account = Account(stored) else { return nil }
+        let key = account.name.key
+        let isDeleted = account.standing == .deleted
+        keysByID[account.id.rawValue] = key
+        byKey[key] = isDeleted ? nil : account
+        deleted[key] = isDeleted ? account : nil
+        return account
+    }
+
+    /// Applies a tuple of `BlogSpaces.sessions`.
+    mutating func change(session stored: StoredTuple, isPresent: Bool) {
+        guard let session = SessionRecord(stored) else { return }
+        sessions[session.digest] = isPresent ? session : nil
+    }
+}

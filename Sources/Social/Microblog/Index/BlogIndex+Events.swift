@@ -1,0 +1,95 @@
+import Federation
+import TupleSpace
+
+/// Passes each event to the tables that it concerns.
+extension BlogIndex.State {
+    /// - Returns: the change that open pages and streams may show, if there is one.
+    mutating func apply(_ event: Event) -> BlogChange? {
+        let (id, fields) = (event.tuple.id.rawValue, event.tuple.tuple.fields)
+        let isPresent = event.kind.makesVisible
+        switch event.space {
+        case BlogSpaces.posts, BlogSpaces.limited:
+            return change(Post(event.tuple, in: event.space), event, isPresent: isPresent)
+        case BlogSpaces.relations, BlogSpaces.own: return change(fact: event, isPresent: isPresent)
+        case BlogSpaces.reports: return change(report: event.tuple, isPresent: isPresent)
+        case BlogSpaces.media:
+            media.set(id, isPresent ? PictureRecord(fields) : nil)
+            return PreviewCard(fields).flatMap { change($0, id, isPresent: isPresent) }
+        case BlogSpaces.accounts: change(account: event.tuple, isPresent: isPresent)
+        case BlogSpaces.sessions: accounts.change(session: event.tuple, isPresent: isPresent)
+        case BlogSpaces.topics: changeRights(by: id, fields.compactMap(\.text), isPresent: isPresent)
+        case BlogSpaces.settings: change(setting: fields, id, isPresent: isPresent)
+        case FederationSpaces.people, FederationSpaces.rules: change(remote: event, isPresent: isPresent)
+        default: break
+        }
+        return nil
+    }
+
+    mutating func change(account stored: StoredTuple, isPresent: Bool) {
+        guard let account = accounts.change(account: stored, isPresent: isPresent) else { return }
+        // Moderators also see the posts of users who block them.
+        knownConversations.forget([account.name])
+        tellOfOpenReports(account)
+    }
+
+    private mutating func change(fact event: Event, isPresent: Bool) -> BlogChange? {
+        let id = event.tuple.id.rawValue
+        var gone: BlogChange?
+        let old = facts[id]
+        requests.forget(oldTuple: id)
+        if let old {
+            switch old {
+            case .boost(let name, let post, _): gone = .removed(event.tuple.id, by: name, readers: readers(of: post))
+            // Apps must reload their filters after a deletion, too.
+            case .record(let record) where record.kind == .filter: gone = .fact(old, id: event.tuple.id)
+            // Apps show the quoted post again.
+            case .withdrawnQuote: gone = .fact(old, id: event.tuple.id)
+            default: break
+            }
+            change(old, id, isPresent: false)
+        }
+        guard isPresent, let fact = Fact(event.tuple.tuple.fields), fact.space == event.space,
+            !requests.mustRenew(fact, insteadOf: old, event)
+        else { return gone }
+        change(fact, id, isPresent: true)
+        return .fact(fact, id: event.tuple.id)
+    }
+
+    private mutating func change(report stored: StoredTuple, isPresent: Bool) -> BlogChange? {
+        if let copy = ReportedPost(stored) {
+            media.set(copy, isPresent: isPresent)
+            return nil
+        }
+        let (id, fields) = (stored.id.rawValue, stored.tuple.fields)
+        // Resolved reports have one more field, as long as that can be undone.
+        let former = openReports.removeValue(forKey: id)
+        if isPresent, fields.count == 5, let name = fields[0].name, let reporter = fields[1].name {
+            openReports[id] = (name, reporter)
+            // The reporter's account was deleted, so nothing may name them any more. That is no news.
+            if former != nil { retractFromModerators(ofReport: id) }
+            tellModerators(ofReport: id, by: reporter)
+            if former != nil { told?.removeAll { $0.notification.id == id } }
+        }
+        return .reported
+    }
+
+    private mutating func change(setting fields: [Value], _ id: UInt64, isPresent: Bool) {
+        if federation.change(setting: fields, id, isPresent: isPresent) {
+            noteFederation()
+        } else if let choice = PreviewChoice(fields) {
+            previews.set(choice, id, isPresent: isPresent)
+        } else {
+            settings.change(fields, id, isPresent: isPresent)
+        }
+    }
+
+    /// Applies a tuple about remote users or instances.
+    private mutating func change(remote event: Event, isPresent: Bool) {
+        let (id, fields) = (event.tuple.id.rawValue, event.tuple.tuple.fields)
+        federation.change(event.space, event.tuple, isPresent: isPresent, settings.secret)
+        if event.kind == .expire, let person = RemotePerson(fields), hasPosts(by: AccountName(person.name)) {
+            federation.miss(person)
+        }
+        if event.space == FederationSpaces.people { decide(byTupleElsewhere: fields, id, isPresent: isPresent) }
+    }
+}

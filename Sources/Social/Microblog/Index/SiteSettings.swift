@@ -1,0 +1,26 @@
+import TupleSpace
+
+/// What `BlogSpaces.settings` says about the site itself.
+struct SiteSettings: Sendable {
+    /// The admins' description of the site, and the id of its tuple.
+    private(set) var site = (id: UInt64(0), site: Site())
+    /// The cluster in which a restored site began, and the id of the tuple; nil for other sites.
+    private(set) var origin: (id: UInt64, origin: SiteOrigin)?
+    /// The public addresses that servers have or had, by tuple id.
+    private(set) var addresses: [UInt64: ServedAddress] = [:]
+    /// The cluster's secret for signatures; nil until it is first needed.
+    private(set) var secret: [UInt8]?
+
+    /// Applies a tuple of the settings, and ignores those of other kinds. Removing a tuple that a newer one has replaced changes nothing.
+    mutating func change(_ fields: [Value], _ id: UInt64, isPresent: Bool) {
+        if let new = Site(fields) {
+            if isPresent { site = (id, new) } else if site.id == id { site = (0, Site()) }
+        } else if let new = SiteOrigin(fields) {
+            if isPresent { origin = (id, new) } else if origin?.id == id { origin = nil }
+        } else if let address = ServedAddress(fields) {
+            addresses[id] = isPresent ? address : nil
+        } else if fields.count == 2, fields[0].text == "secret", let bytes = fields[1].bytes {
+            if isPresent { secret = bytes } else if secret == bytes { secret = nil }
+        }
+    }
+}
