@@ -12,6 +12,10 @@ public final class PictureProcessor: Sendable {
         case thisProcess(withVips: Bool)
     }
 
+    private static let missingVips =
+        "libvips is not installed, so pictures are not resized or cropped, and HEIC and AVIF are refused. "
+        + "Install it (on Debian: apt-get install libvips42), and restart the server"
+
     private let worker: Worker
     private let log: @Sendable (String) -> Void
     private let asked = Mutex<Task<PictureAbilities, any Error>?>(nil)
@@ -54,6 +58,7 @@ public final class PictureProcessor: Sendable {
             let said = try await run(path, ["picture", "--formats"], input: nil, log)
             guard let abilities = PictureAbilities(message: said) else { throw PictureError.unreadable }
             if let warning = abilities.sandbox.warning { log(warning) }
+            if !abilities.hasSizes { log(missingVips) }
             return abilities
         }
     }

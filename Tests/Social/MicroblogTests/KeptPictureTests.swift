@@ -227,7 +227,9 @@ struct KeptPictureTests {
         }
     }
 
-    @Test("a face that an earlier release kept as it came becomes square and small, at the same address")
+    @Test(
+        "a face that an earlier release kept as it came becomes square and small, at the same address",
+        .enabled { await processor.abilities()?.hasSizes ?? false })
     func portraits() async throws {
         let blobs = BlobsInMemory()
         try await TestMicroblog.use {

@@ -67,8 +67,6 @@ struct DamagedPictureTests {
             }
             // Browsers show the frames of a GIF up to the damage.
             #expect(try picture.format == .gif || decodes(picture), "\(bytes)")
-            let face = try PictureReader.read(bytes, PictureRequest(.avatar), withVips: false).full
-            #expect(try face.format == .gif || decodes(face), "\(bytes)")
         }
         #expect(refused > 20)
     }
@@ -86,6 +84,17 @@ struct DamagedPictureTests {
                 ? Array(file.prefix(Int.random(in: 0..<file.count, using: &numbers))) : damaged(file, &numbers)
             guard let made = try? PictureWork.run(bytes, PictureRequest(.post)) else { continue }
             #expect(try decodes(made.full), "\(bytes)")
+        }
+    }
+
+    @Test("without libvips, every picture is checked and loses its metadata", arguments: PictureRequest.Use.allCases)
+    func withoutVips(use: PictureRequest.Use) throws {
+        let (file, camera) = (try Sample.photo.bytes, Array("Nokia".utf8))
+        let made = try PictureReader.read(file, PictureRequest(use), withVips: false)
+        #expect((made.full.width, made.full.height) == (32, 48) && made.small == nil)
+        #expect(file.firstRange(of: camera) != nil && made.full.bytes.firstRange(of: camera) == nil)
+        #expect(throws: PictureError.damaged) {
+            try PictureReader.read(file.dropLast(60), PictureRequest(use), withVips: false)
         }
     }
 

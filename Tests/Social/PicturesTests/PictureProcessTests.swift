@@ -1,5 +1,6 @@
 import Foundation
 import InputFiles
+import Synchronization
 import Testing
 
 @testable import Pictures
@@ -52,6 +53,20 @@ struct PictureProcessTests {
             #expect(answers == Array(repeating: known, count: 50))
         }
         #expect(try String(contentsOfFile: "\(folder.path)/asked", encoding: .utf8) == "x\nx\n")
+    }
+
+    @Test("tells the operator once how to install libvips, if it is missing", arguments: ["yes", "no"])
+    func missingVips(installed: String) async throws {
+        let program = FileManager.default.temporaryDirectory.appending(path: "formats-\(UUID().uuidString)").path
+        defer { try? FileManager.default.removeItem(atPath: program) }
+        let text = "#!/bin/sh\nprintf 'image/jpeg\\nlibvips \(installed)\\nsandbox seccomp\\n'\n"
+        try text.write(toFile: program, atomically: true, encoding: .utf8)
+        try FileManager.default.setAttributes([.posixPermissions: 0o700], ofItemAtPath: program)
+        let lines = Mutex<[String]>([])
+        let processor = PictureProcessor(.program(program)) { line in lines.withLock { $0.append(line) } }
+        for _ in 1...2 { #expect(await processor.abilities()?.hasSizes == (installed == "yes")) }
+        let warnings = lines.withLock { $0 }.filter { $0.contains("apt-get install libvips42") }
+        #expect(warnings.count == (installed == "yes" ? 0 : 1))
     }
 
     @Test("is believed only what it can mean")

@@ -62,7 +62,7 @@ extension PictureService {
         {
             made.full.bytes = bytes
         }
-        // Without libvips, a WebP stays as it is.
+        // Without libvips, the picture stays as it is.
         if made.full.bytes == bytes, made.small == nil { return }
         record.files = try await files(of: made.full.bytes, made)
         (record.type, record.width, record.height) = (made.full.format.rawValue, made.full.width, made.full.height)

@@ -1,14 +1,11 @@
 /// Reads a picture from a stranger, and makes the versions that are stored. Call this only where a crash harms nothing else: see `PictureProcessor`.
 enum PictureReader {
-    /// - withVips: if false, the picture of a post stays as it is, except for its metadata.
+    /// - Parameter withVips: if false, the picture stays as it is, except for its metadata.
     static func read(
         _ bytes: [UInt8], _ request: PictureRequest, withVips: Bool
     ) throws(PictureError) -> ProcessedPicture {
         if withVips { return try PictureWork.run(bytes, request) }
         let image = try PictureFile(bytes, byteLimit: request.byteLimit)
-        if request.use != .post, !request.keepsFile, let portrait = PlainPortrait(request).cut(from: image) {
-            return portrait
-        }
         return ProcessedPicture(
             full: PictureVersion(
                 image.format, width: image.width, height: image.height, bytes: request.keepsFile ? [] : image.bytes))

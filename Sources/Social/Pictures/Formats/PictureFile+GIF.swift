@@ -7,7 +7,7 @@ extension PictureFile {
     }
 
     /// The bytes of a palette.
-    static func colourBytes(_ flags: Int) -> Int { flags & 0x80 == 0 ? 0 : 3 << (flags & 7 + 1) }
+    private static func colourBytes(_ flags: Int) -> Int { flags & 0x80 == 0 ? 0 : 3 << (flags & 7 + 1) }
 
     /// Drops comments, and everything after the picture.
     /// - isStill: whether to drop all frames after the first one, too.
@@ -58,7 +58,7 @@ extension PictureFile {
     }
 
     /// Joins the blocks from `place` on. Each has its length before it, and the last one has length 0.
-    static func gifBlocks(_ file: Bytes, _ place: inout Int) throws(PictureError) -> [UInt8] {
+    private static func gifBlocks(_ file: Bytes, _ place: inout Int) throws(PictureError) -> [UInt8] {
         var data: [UInt8] = []
         while true {
             guard let length = file.big(place, 1), place + 1 + length <= file.count else { throw .damaged }

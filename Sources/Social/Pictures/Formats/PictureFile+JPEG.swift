@@ -42,7 +42,7 @@ extension PictureFile {
     /// films and further pictures.
     /// - Returns: whether the marker for the end was found.
     @discardableResult
-    static func forEachSegment<Problem: Error>(
+    private static func forEachSegment<Problem: Error>(
         _ file: Bytes, _ visit: (UInt8, Range<Int>) throws(Problem) -> Bool
     ) throws(Problem) -> Bool {
         var place = 2

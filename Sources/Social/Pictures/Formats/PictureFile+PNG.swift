@@ -47,7 +47,7 @@ extension PictureFile {
 }
 
 /// Some of the pixels of a PNG: the first of them, and the steps between them. Interlaced pictures come in seven passes.
-struct PNGPass {
+private struct PNGPass {
     var left: Int
     var top: Int
     var across: Int

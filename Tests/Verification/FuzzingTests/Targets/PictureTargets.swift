@@ -10,13 +10,6 @@ extension FuzzTarget {
             guard let picture = try? PictureFile([UInt8](bytes)) else { return .refused }
             let again = try? PictureFile(tamper(picture.bytes))
             try require(again == picture, "what is kept of a picture is another one: \(picture)")
-            // Large pictures need more memory than their files.
-            if picture.width * picture.height < 10_000,
-                let face = PlainPortrait(PictureRequest(.avatar)).cut(from: picture)?.full
-            {
-                let written = try? PictureFile(face.bytes)
-                try require(written?.width == face.width, "the face of a picture is damaged: \(picture)")
-            }
             return .accepted
         }
     ]
