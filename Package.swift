@@ -69,6 +69,7 @@ let base = folder(
         module("ByteCoding", ["CChecksum"]),
         module("InputFiles", []),
         module("Localization", []),
+        module("WebBasics", ["ByteCoding"]),
         module("Sodium", ["CSodium"]),
         module("ZeroMQ", ["CZeroMQ"]),
         module("Zlib", ["CZlib"]),
@@ -147,7 +148,7 @@ let web = folder(
         module(
             "HTTPServer",
             [
-                "WebResources", "ByteCoding", "InputFiles", "Localization", "Sodium", "Zlib", "Certificates",
+                "WebBasics", "WebResources", "ByteCoding", "InputFiles", "Localization", "Sodium", "Zlib", "Certificates",
                 "ClusterStatus", "TupleSpace", "TupleJSON", hummingbird,
                 logging,
                 tls("NIOSSL", "swift-nio-ssl"),
@@ -162,19 +163,19 @@ let web = folder(
         module(
             "MicroblogHTTP",
             [
-                "InputFiles", "Localization", "Sodium", "Zlib", "ClusterStatus", "TupleSpace", "TupleJSON", "Pictures",
+                "WebBasics", "InputFiles", "Localization", "Sodium", "Zlib", "ClusterStatus", "TupleSpace", "TupleJSON", "Pictures",
                 "Microblog", "HTTPServer", hummingbird, httpTypes, nioCore,
             ]),
         module(
             "TupleAPI",
             [
-                "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace", "TupleJSON", "HTTPServer", hummingbird,
+                "WebBasics", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace", "TupleJSON", "HTTPServer", hummingbird,
                 httpTypes, nioCore,
             ]),
         module(
             "WebPages",
             [
-                "InputFiles", "Localization", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace", "TupleJSON",
+                "WebBasics", "InputFiles", "Localization", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace", "TupleJSON",
                 "Queues", "Pictures", "Federation", "Microblog", "AccountArchives", "HTTPServer", "MicroblogHTTP",
                 "TupleAPI", hummingbird,
                 httpTypes, nioCore, server("Mustache", "swift-mustache"),
@@ -182,7 +183,7 @@ let web = folder(
         module(
             "MastodonAPI",
             [
-                "CVersion", "Localization", "Sodium", "TupleSpace", "TupleJSON", "Blobs", "Pictures", "OutgoingHTTP",
+                "WebBasics", "CVersion", "Localization", "Sodium", "TupleSpace", "TupleJSON", "Blobs", "Pictures", "OutgoingHTTP",
                 "WebPush", "Federation",
                 "Microblog",
                 "HTTPServer", "MicroblogHTTP", hummingbird, logging, httpTypes, nioCore,
@@ -190,7 +191,7 @@ let web = folder(
         module(
             "FederationHTTP",
             [
-                "CVersion", "InputFiles", "Localization", "Sodium", "TupleSpace", "TupleJSON", "Pictures",
+                "WebBasics", "CVersion", "InputFiles", "Localization", "Sodium", "TupleSpace", "TupleJSON", "Pictures",
                 "OutgoingHTTP",
                 "Federation", "Microblog", "HTTPServer", "MicroblogHTTP", hummingbird, logging, httpTypes, nioCore,
             ]),
@@ -224,7 +225,7 @@ let programs: [Target] = [
     program(
         "starling",
         [
-            "CVersion", "CEditLine", "CMemory", "ByteCoding", "InputFiles", "Localization", "Sodium", "ZeroMQ",
+            "WebBasics", "CVersion", "CEditLine", "CMemory", "ByteCoding", "InputFiles", "Localization", "Sodium", "ZeroMQ",
             "Raft",
             "TupleSpace",
             "ClientProtocol",
@@ -338,7 +339,7 @@ let webTests = folder(
         tests(
             "GatewaysTests",
             [
-                "TestReceiver", "ByteCoding", "Certificates", "OutgoingHTTP", "Federation", "FederationHTTP",
+                "WebBasics", "TestReceiver", "ByteCoding", "Certificates", "OutgoingHTTP", "Federation", "FederationHTTP",
                 "MastodonAPI", "Blobs", "Pictures",
                 "HTTPServer", "MicroblogHTTP", "Localization", "TupleAPI", "WebPages", "LegacyClients", "Gateways",
                 "Microblog",
@@ -358,10 +359,10 @@ let verificationTests = folder(
         tests(
             "FuzzingTests",
             [
-                "ByteCoding", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica",
+                "WebBasics", "ByteCoding", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica",
                 "Simulation", "StarlingClient", "Certificates", "PeerTransport", "Cluster", "TupleJSON", "Federation",
                 "Microblog",
-                "HTTPServer", "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "Gateways",
+                "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "Gateways",
                 nioCore,
             ]),
     ])

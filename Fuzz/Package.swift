@@ -63,6 +63,7 @@ let package = Package(
         module("ByteCoding", ["CChecksum"]),
         module("InputFiles", []),
         module("Localization", []),
+        module("WebBasics", ["ByteCoding"]),
         module("Sodium", ["CSodium"]),
         module("Zlib", ["CZlib"]),
         module(
@@ -118,7 +119,6 @@ let package = Package(
                 "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Sodium", "Blobs", "Pictures",
                 "TupleSpace", "TupleJSON", "Federation", heap,
             ]),
-        module("HTTPServer", [], sources: ["Requests/PercentCoding.swift"]),
         module("LegacyClients", ["TupleSpace"], sources: ["XMLRPC"]),
         module(
             "OutgoingHTTP", [],
@@ -131,7 +131,7 @@ let package = Package(
             dependencies: [
                 "ByteCoding", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica",
                 "Simulation", "StarlingClient", "Certificates", "PeerTransport", "Cluster", "TupleJSON", "Federation",
-                "Microblog", "HTTPServer", "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "Gateways",
+                "Microblog", "WebBasics", "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "Gateways",
                 .product(name: "NIOCore", package: "swift-nio"),
             ],
             path: "Fuzzing", swiftSettings: settings),

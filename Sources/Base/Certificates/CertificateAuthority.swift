@@ -3,6 +3,7 @@ import Crypto
 import Foundation
 import InputFiles
 import SwiftASN1
+import WebBasics
 import X509
 import ZeroMQ
 

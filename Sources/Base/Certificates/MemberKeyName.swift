@@ -1,5 +1,6 @@
 #if TLS
 import SwiftASN1
+import WebBasics
 import X509
 import ZeroMQ
 

@@ -1,3 +1,5 @@
+import WebBasics
+
 #if canImport(Glibc)
 import Glibc
 #endif

@@ -4,6 +4,7 @@ import HTTPServer
 import Localization
 import Microblog
 import TupleJSON
+import WebBasics
 
 struct FederationCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

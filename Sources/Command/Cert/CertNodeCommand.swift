@@ -3,6 +3,7 @@ import ArgumentParser
 import Certificates
 import Cluster
 import Foundation
+import WebBasics
 import ZeroMQ
 
 struct CertNodeCommand: ParsableCommand {

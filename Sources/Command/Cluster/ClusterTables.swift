@@ -1,6 +1,7 @@
 import ClusterStatus
 import HTTPServer
 import Raft
+import WebBasics
 
 /// The cluster as a table for people, with a line for each member.
 extension ClusterStatus {

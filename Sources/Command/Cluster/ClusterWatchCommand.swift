@@ -3,6 +3,7 @@ import ClusterStatus
 import HTTPServer
 import Glibc
 import StarlingClient
+import WebBasics
 
 struct ClusterWatchCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

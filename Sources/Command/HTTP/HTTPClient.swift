@@ -5,6 +5,7 @@ import NIOCore
 import NIOHTTP1
 import NIOPosix
 import OutgoingHTTP
+import WebBasics
 import ZeroMQ
 
 #if TLS

@@ -4,6 +4,7 @@ import HTTPServer
 import InputFiles
 import Microblog
 import OutgoingHTTP
+import WebBasics
 import ZeroMQ
 
 /// The certificate for browsers that the servers order themselves.

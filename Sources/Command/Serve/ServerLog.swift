@@ -3,6 +3,7 @@ import HTTPServer
 import Logging
 import PeerTransport
 import TupleJSON
+import WebBasics
 
 /// The log of a running server: one line for each message, on standard output. The reason why a server does
 /// not start, or ends, goes to standard error.

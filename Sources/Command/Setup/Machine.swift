@@ -1,6 +1,7 @@
 import Foundation
 import Glibc
 import InputFiles
+import WebBasics
 import ZeroMQ
 
 /// Facts about this machine that `starling setup` needs, and changes to it.

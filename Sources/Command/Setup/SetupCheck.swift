@@ -4,6 +4,7 @@ import ClusterStatus
 import Foundation
 import HTTPServer
 import InputFiles
+import WebBasics
 import ZeroMQ
 
 /// Finds problems that would keep the server from working, before `setup` writes anything.

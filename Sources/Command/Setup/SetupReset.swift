@@ -5,6 +5,7 @@ import Glibc
 import HTTPServer
 import Raft
 import StarlingClient
+import WebBasics
 import WriteAheadLog
 import ZeroMQ
 

@@ -3,6 +3,7 @@ import Cluster
 import Foundation
 import Glibc
 import HTTPServer
+import WebBasics
 
 struct UpCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(

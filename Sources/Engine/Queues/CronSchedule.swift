@@ -1,5 +1,6 @@
 import Foundation
 import TupleSpace
+import WebBasics
 
 /// The due times of a schedule: the five fields of cron, in a time zone. Tests/Clients/cron.json contains cases in which the
 /// client libraries of all languages must agree.

@@ -6,6 +6,7 @@ import Localization
 import Microblog
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 /// The Mastodon client API, as far as its clients use it. See docs/programming/mastodon-api.md.
 package struct MastodonAPI: Sendable {

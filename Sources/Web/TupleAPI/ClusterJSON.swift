@@ -3,6 +3,7 @@ import HTTPServer
 import Raft
 import TupleJSON
 import TupleSpace
+import WebBasics
 import ZeroMQ
 
 /// The cluster's status as JSON.

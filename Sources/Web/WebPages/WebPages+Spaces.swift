@@ -7,6 +7,7 @@ import Microblog
 import TupleAPI
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 /// Shows the tuplespace to admins: all spaces, and the tuples that an admin's own rights allow them to read. Passwords and sessions stay hidden.
 extension WebPages {

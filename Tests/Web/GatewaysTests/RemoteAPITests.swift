@@ -7,6 +7,7 @@ import TestReceiver
 import Testing
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 @Suite("People and posts on other servers, in apps")
 struct RemoteAPITests {

@@ -3,6 +3,7 @@ import Repository
 import Microblog
 import Testing
 import TupleSpace
+import WebBasics
 
 @testable import HTTPServer
 @testable import MicroblogHTTP

@@ -2,6 +2,7 @@ import ClientProtocol
 import Raft
 import Replica
 import TupleSpace
+import WebBasics
 import ZeroMQ
 
 /// A client that has said hello, as the listener knows it. The replica thread owns this.

@@ -7,6 +7,7 @@ import MicroblogHTTP
 import NIOCore
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 /// Serves the documents of people and posts to other servers.
 extension FederationHTTP {

@@ -3,6 +3,7 @@ import HTTPServer
 import Microblog
 import MicroblogHTTP
 import TupleSpace
+import WebBasics
 
 /// Describes people and posts of this site for other servers. Documents that are served and those that are sent are made here, so they cannot differ.
 struct SiteDocuments: Sendable {

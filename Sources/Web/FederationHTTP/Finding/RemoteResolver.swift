@@ -1,6 +1,7 @@
 import Federation
 import Microblog
 import Synchronization
+import Timeouts
 import TupleSpace
 
 /// Finds people and posts at other servers, because somebody here looks for them or reads them.

@@ -5,6 +5,7 @@ import OutgoingHTTP
 import Synchronization
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 /// Fetches documents of other servers. The site's own actor signs these requests, because some servers answer nobody else.
 final class FederationClient: Sendable {

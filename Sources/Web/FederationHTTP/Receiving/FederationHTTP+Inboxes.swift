@@ -3,8 +3,10 @@ import HTTPServer
 import HTTPTypes
 import HummingbirdCore
 import Microblog
+import Timeouts
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 /// Receives activities from other servers.
 extension FederationHTTP {

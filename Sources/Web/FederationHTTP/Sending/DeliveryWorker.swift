@@ -3,6 +3,7 @@ import HTTPServer
 import Microblog
 import OutgoingHTTP
 import TupleSpace
+import WebBasics
 
 enum DeliveryLimits {
     /// Requests to inboxes at the same time. A quarter is reserved for servers that answered quickly last time.

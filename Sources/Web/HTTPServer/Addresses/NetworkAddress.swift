@@ -1,5 +1,6 @@
 import Glibc
 import NIOCore
+import WebBasics
 
 /// An IP address. IPv4 addresses are stored in their IPv6 form (`::ffff:192.0.2.1`), so that a client has the same address by both protocols.
 package struct NetworkAddress: Hashable, Sendable, CustomStringConvertible {

@@ -1,4 +1,5 @@
 import HTTPTypes
+import WebBasics
 
 /// Proxies that are trusted to name the client and the scheme. Other clients are not, because anybody could claim to be somebody else.
 package struct TrustedProxies: Equatable, Sendable {

@@ -1,5 +1,6 @@
 import ByteCoding
 import Synchronization
+import WebBasics
 
 /// The `Date` header of responses (RFC 9110, 6.6.1). The text is made once a second, not for each response.
 enum DateField {

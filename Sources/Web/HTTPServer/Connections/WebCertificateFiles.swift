@@ -1,5 +1,6 @@
 import Certificates
 import InputFiles
+import WebBasics
 
 #if TLS
 import NIOSSL

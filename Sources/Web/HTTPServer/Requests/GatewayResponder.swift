@@ -6,6 +6,7 @@ import NIOHTTP1
 import Synchronization
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 /// Turns a request into its response: finds the handler, turns errors into answers, and sets the headers that all answers have.
 package struct GatewayResponder: Sendable {

@@ -1,6 +1,7 @@
 import ByteCoding
 import HTTPTypes
 import Synchronization
+import WebBasics
 
 /// Limits how often clients may send requests. Each server counts by itself.
 package final class RequestLimits: Sendable {

@@ -1,5 +1,6 @@
 import HTTPTypes
 import HummingbirdCore
+import WebBasics
 
 /// Finds the handler for a method and a path. This is a table, because it must also say which methods a path allows.
 package struct Routes: Sendable {

@@ -4,6 +4,7 @@ import MicroblogHTTP
 import Microblog
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 extension Entities {
     func account(_ account: Account) -> JSON {

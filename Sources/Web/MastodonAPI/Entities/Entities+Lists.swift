@@ -2,6 +2,7 @@ import HTTPServer
 import Microblog
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 /// Lists, filters and other things that people arrange for themselves.
 extension Entities {

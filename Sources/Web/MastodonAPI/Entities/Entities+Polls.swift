@@ -2,6 +2,7 @@ import HTTPServer
 import Microblog
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 extension Entities {
     /// - post: the poll's post, whose id is also the id of the poll.

@@ -1,6 +1,7 @@
 import HTTPServer
 import Microblog
 import TupleJSON
+import WebBasics
 
 extension Entities {
     /// The preview of a page to which a post links.

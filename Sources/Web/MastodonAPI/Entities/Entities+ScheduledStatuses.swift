@@ -2,6 +2,7 @@ import HTTPServer
 import Microblog
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 extension Entities {
     func scheduled(_ later: ScheduledPost, of owner: Account) -> JSON {

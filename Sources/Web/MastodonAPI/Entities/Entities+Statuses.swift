@@ -3,6 +3,7 @@ import MicroblogHTTP
 import Microblog
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 extension Entities {
     func status(_ status: Status) -> JSON { self.status(status, isQuoted: false) }

@@ -2,6 +2,7 @@ import HTTPServer
 import Microblog
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 /// Makes the entities of the Mastodon API. They must be complete, because clients fail if a member is missing.
 struct Entities: Sendable {

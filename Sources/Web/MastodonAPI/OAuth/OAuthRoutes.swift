@@ -6,6 +6,7 @@ import HummingbirdCore
 import Microblog
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 /// Registers applications, and gives them tokens with which they can act for users (RFC 6749, 7009, 7636).
 extension MastodonAPI {

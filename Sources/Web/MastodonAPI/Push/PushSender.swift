@@ -4,6 +4,7 @@ import Microblog
 import OutgoingHTTP
 import Synchronization
 import TupleSpace
+import WebBasics
 
 /// Sends messages to push services, and tells operators why that fails.
 final class PushSender: Sendable {

@@ -6,6 +6,7 @@ import HummingbirdCore
 import Microblog
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 extension MastodonAPI {
     static let release = STARLING_VERSION

@@ -5,6 +5,7 @@ import HummingbirdCore
 import Microblog
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 /// Follows, mutes, blocks and notes.
 extension MastodonAPI {

@@ -1,6 +1,7 @@
 import HTTPServer
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// The paths of pages of people, posts and topics. Mastodon clients recognize these paths in links, and open them themselves. All links to such pages
 /// must be made here.

@@ -4,6 +4,7 @@ import HummingbirdCore
 import Microblog
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 /// The parameters of a request to the Mastodon API. Clients send them in the URL, as a form, as JSON, or with files.
 package struct Parameters: Sendable {

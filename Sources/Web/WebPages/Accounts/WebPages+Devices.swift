@@ -4,6 +4,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// The list of devices on which a user is signed in. A lost phone can be signed out here.
 extension WebPages {

@@ -5,6 +5,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// The page with reports, and the actions that moderators take on them.
 extension WebPages {

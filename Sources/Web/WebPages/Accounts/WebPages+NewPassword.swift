@@ -4,6 +4,7 @@ import HTTPTypes
 import HummingbirdCore
 import Localization
 import Microblog
+import WebBasics
 
 /// The page where a user chooses a new password. An admin makes the link to it.
 extension WebPages {

@@ -4,6 +4,7 @@ import HTTPTypes
 import HummingbirdCore
 import Localization
 import Microblog
+import WebBasics
 
 /// Signing up, in and out.
 extension WebPages {

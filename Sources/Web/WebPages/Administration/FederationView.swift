@@ -3,6 +3,7 @@ import HTTPServer
 import Localization
 import Microblog
 import MicroblogHTTP
+import WebBasics
 
 /// What `federation.mustache` shows.
 struct FederationView: FramedView {

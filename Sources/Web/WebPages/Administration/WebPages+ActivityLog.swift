@@ -4,6 +4,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// The activity log: who did what, and to whom.
 extension WebPages {

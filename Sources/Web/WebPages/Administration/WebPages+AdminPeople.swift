@@ -5,6 +5,7 @@ import Localization
 import Microblog
 import MicroblogHTTP
 import TupleSpace
+import WebBasics
 
 /// The list of all accounts, for moderators and admins.
 extension WebPages {

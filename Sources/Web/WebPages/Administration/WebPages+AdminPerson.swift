@@ -5,6 +5,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// The page about one person, with all actions that moderators and admins can take, and earlier ones.
 extension WebPages {

@@ -8,6 +8,7 @@ import Microblog
 import MicroblogHTTP
 import NIOCore
 import TupleSpace
+import WebBasics
 
 /// The page where admins make backups, plan them, download them, and see what a restore undid.
 extension WebPages {

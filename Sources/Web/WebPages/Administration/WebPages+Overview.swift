@@ -5,6 +5,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// The first page for admins: the steps that a new site still needs, and the current state.
 extension WebPages {

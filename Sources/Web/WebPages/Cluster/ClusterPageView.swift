@@ -2,6 +2,7 @@ import ClusterStatus
 import HTTPServer
 import Localization
 import Raft
+import WebBasics
 
 /// The cluster's state for people: whether all is well, what to do if not, and recent events.
 struct ClusterPageView: FramedView {

@@ -6,6 +6,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import Raft
+import WebBasics
 
 /// Changes that admins make to the cluster from its page. Each needs a confirmation: a page explains the effect and asks for the password again, so
 /// that neither a slip nor a borrowed browser costs a server.

@@ -1,6 +1,7 @@
 import ClusterStatus
 import HTTPServer
 import Localization
+import WebBasics
 
 /// A server whose clock is wrong, and what to do about it.
 struct WrongClockView: Sendable {

@@ -5,6 +5,7 @@ import Localization
 import Microblog
 import MicroblogHTTP
 import TupleSpace
+import WebBasics
 
 /// Finds the person or post whose full name or URL somebody enters as a search.
 extension WebPages {

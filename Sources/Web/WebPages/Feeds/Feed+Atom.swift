@@ -2,6 +2,7 @@ import HTTPServer
 import MicroblogHTTP
 import Microblog
 import TupleSpace
+import WebBasics
 
 extension Feed {
     /// The feed as Atom (RFC 4287).

@@ -2,6 +2,7 @@ import HTTPServer
 import MicroblogHTTP
 import Microblog
 import TupleSpace
+import WebBasics
 
 extension Feed {
     /// The feed as RSS 2.0. Posts have no titles, as in Mastodon's feeds.

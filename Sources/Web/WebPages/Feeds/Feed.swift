@@ -8,6 +8,7 @@ import Microblog
 import NIOCore
 import Sodium
 import TupleSpace
+import WebBasics
 
 /// The newest posts of a person or in a topic, for feed readers.
 struct Feed: Sendable {

@@ -4,6 +4,7 @@ import MicroblogHTTP
 import Localization
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// The frame around every page.
 struct Frame: Sendable {

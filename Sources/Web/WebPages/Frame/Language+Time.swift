@@ -1,5 +1,6 @@
 import HTTPServer
 import Localization
+import WebBasics
 
 extension Language {
     /// The time since `milliseconds` in a few characters, or the date after a week. The page's script updates it by the reader's own clock.

@@ -5,6 +5,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import Pictures
+import WebBasics
 
 /// The person who looks at a page.
 struct Viewer: Sendable {

@@ -5,6 +5,7 @@ import Localization
 import Microblog
 import MicroblogHTTP
 import TupleSpace
+import WebBasics
 
 /// The page of one collection, which everybody with its address can read. Readers follow its people there, and people who are in it can leave.
 extension WebPages {

@@ -5,6 +5,7 @@ import Localization
 import Microblog
 import MicroblogHTTP
 import TupleSpace
+import WebBasics
 
 /// The page where the owner of a collection changes its settings and its people.
 extension WebPages {

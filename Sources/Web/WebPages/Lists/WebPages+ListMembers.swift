@@ -4,6 +4,7 @@ import HTTPTypes
 import HummingbirdCore
 import Localization
 import Microblog
+import WebBasics
 
 /// The page of a list's settings and people, and the page of the lists that somebody is on.
 extension WebPages {

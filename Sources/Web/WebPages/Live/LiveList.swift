@@ -1,6 +1,7 @@
 import HTTPServer
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// A list of posts on a page that is told about newer posts.
 enum LiveList: Sendable {

@@ -3,6 +3,7 @@ import Localization
 import Microblog
 import MicroblogHTTP
 import TupleSpace
+import WebBasics
 
 /// The list of a user's private conversations.
 struct ConversationsView: FramedView {

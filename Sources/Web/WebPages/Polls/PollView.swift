@@ -3,6 +3,7 @@ import MicroblogHTTP
 import Localization
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// A post's poll as HTML: a form if the viewer can vote, otherwise the results. The bars are `<progress>`, because the page's policy forbids inline
 /// styles.

@@ -5,6 +5,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// The page of a user's scheduled posts. Somebody who lost the phone that scheduled them can cancel them here.
 extension WebPages {

@@ -3,6 +3,7 @@ import MicroblogHTTP
 import HTTPTypes
 import HummingbirdCore
 import Microblog
+import WebBasics
 
 /// Addresses that the buttons of other sites open, because other microblogs have them.
 extension WebPages {

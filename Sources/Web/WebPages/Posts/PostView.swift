@@ -3,6 +3,7 @@ import MicroblogHTTP
 import Localization
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// A post as a page shows it, with the actions that its reader can take.
 struct PostView: Sendable {

@@ -5,6 +5,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// Lets authors edit their posts, and shows the earlier versions to everybody who can read a post.
 extension WebPages {

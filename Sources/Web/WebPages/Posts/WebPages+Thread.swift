@@ -5,6 +5,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// The page of a post with its conversation, and the form that reports a post.
 extension WebPages {

@@ -5,6 +5,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// The lists of what a user does not want to see. The raw value is the list's address.
 enum HiddenList: String, CaseIterable, Sendable {

@@ -4,6 +4,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import MicroblogHTTP
+import WebBasics
 
 /// The two buttons that answer somebody who wants to follow the viewer.
 struct FollowRequestView: Sendable {

@@ -2,6 +2,7 @@ import HTTPServer
 import Localization
 import Microblog
 import MicroblogHTTP
+import WebBasics
 
 /// The tabs of a person's page.
 enum PersonTab: Equatable, Sendable {

@@ -5,6 +5,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// The head of a person's page, with the buttons for its reader.
 struct PersonView: Sendable {

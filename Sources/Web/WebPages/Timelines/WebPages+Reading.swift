@@ -5,6 +5,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// The home page, bookmarks and notifications.
 extension WebPages {

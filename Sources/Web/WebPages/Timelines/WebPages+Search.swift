@@ -5,6 +5,7 @@ import HummingbirdCore
 import Localization
 import Microblog
 import TupleSpace
+import WebBasics
 
 /// The search page: people, topics and posts.
 extension WebPages {

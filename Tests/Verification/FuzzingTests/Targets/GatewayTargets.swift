@@ -1,7 +1,7 @@
 import ByteCoding
 import Microblog
+import WebBasics
 
-@testable import HTTPServer
 @testable import LegacyClients
 @testable import TupleJSON
 @testable import TupleSpace
@@ -27,7 +27,7 @@ extension FuzzTarget {
         FuzzTarget(
             "http-parameters",
             decoders: [
-                "HTTPServer.PercentCoding.decode(_:plusIsSpace:)", "HTTPServer.PercentCoding.pairs(_:)",
+                "WebBasics.PercentCoding.decode(_:plusIsSpace:)", "WebBasics.PercentCoding.pairs(_:)",
                 "TupleJSON.Base64.decode(_:)", "TupleSpace.Position.init(_:)",
             ],
             factor: 512, base: 256 << 10, seeds: parameterSeeds, check: checkParameters),

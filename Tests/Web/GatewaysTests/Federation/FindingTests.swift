@@ -3,6 +3,7 @@ import Federation
 import Synchronization
 import TestReceiver
 import Testing
+import Timeouts
 import TupleJSON
 
 @testable import FederationHTTP

@@ -10,6 +10,7 @@ import TestReceiver
 import Testing
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 /// Other servers, all in one receiver on loopback. Each host that is mapped to it has everybody whom somebody asks for, and all have the same key.
 final class TestPeer: Sendable {

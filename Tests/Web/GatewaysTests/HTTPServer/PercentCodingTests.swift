@@ -1,6 +1,6 @@
 import Testing
 
-@testable import HTTPServer
+@testable import WebBasics
 
 @Suite("Percent-encoding")
 struct PercentCodingTests {

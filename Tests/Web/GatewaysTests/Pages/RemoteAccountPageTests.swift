@@ -4,6 +4,7 @@ import HTTPServer
 import TestReceiver
 import Testing
 import TupleJSON
+import WebBasics
 
 @Suite("People elsewhere on pages")
 struct RemoteAccountPageTests {

@@ -5,6 +5,7 @@ import Microblog
 import MicroblogHTTP
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 /// The rest of Mastodon's API for moderators: figures, and lists of what is blocked.
 extension MastodonAPI {
