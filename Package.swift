@@ -81,7 +81,7 @@ let base = folder(
                 tls("SwiftASN1", "swift-asn1"),
                 tls("Crypto", "swift-crypto"),
             ]),
-        module("OutgoingHTTP", ["InputFiles", nioCore, nioHTTP1, nioSSL, httpClient]),
+        module("OutgoingHTTP", ["WebBasics", "InputFiles", nioCore, nioHTTP1, nioSSL, httpClient]),
     ])
 
 let engine = folder(
@@ -116,7 +116,7 @@ let engine = folder(
                 "CProcessID", "ByteCoding", "InputFiles", "Sodium", "ZeroMQ", "Certificates", "Raft", "TupleSpace",
                 "WriteAheadLog", "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport", "Blobs",
             ]),
-        module("ObjectStorage", ["InputFiles", "Sodium", "WriteAheadLog", "Blobs", "OutgoingHTTP"]),
+        module("ObjectStorage", ["WebBasics", "InputFiles", "Sodium", "WriteAheadLog", "Blobs", "OutgoingHTTP"]),
     ])
 
 let social = folder(
@@ -127,7 +127,7 @@ let social = folder(
             exclude: ["Assets", "Languages", "Templates", "common-passwords.txt", "openapi.json", "sample-posts.json"]),
         module("Pictures", ["CSandbox", "CVips", "InputFiles", "Zlib"]),
         module("WebPush", ["OutgoingHTTP", crypto]),
-        module("Federation", ["Sodium", "TupleSpace", "TupleJSON", cryptoExtras]),
+        module("Federation", ["WebBasics", "Sodium", "TupleSpace", "TupleJSON", cryptoExtras]),
         module(
             "Microblog",
             [
@@ -264,6 +264,7 @@ let baseTests = folder(
     "Tests/Base",
     [
         tests("InputFilesTests", ["InputFiles"]),
+        tests("WebBasicsTests", ["WebBasics"]),
         tests("SodiumTests", ["Sodium"]),
         tests("ZeroMQTests", ["ZeroMQ"]),
         tests("ZlibTests", ["Zlib"]),

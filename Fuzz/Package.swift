@@ -112,7 +112,7 @@ let package = Package(
         module("TupleJSON", ["ByteCoding", "TupleSpace"]),
         module(
             "Federation",
-            ["Sodium", "TupleSpace", "TupleJSON", .product(name: "CryptoExtras", package: "swift-crypto")]),
+            ["WebBasics", "Sodium", "TupleSpace", "TupleJSON", .product(name: "CryptoExtras", package: "swift-crypto")]),
         module(
             "Microblog",
             [
@@ -121,7 +121,7 @@ let package = Package(
             ]),
         module("LegacyClients", ["TupleSpace"], sources: ["XMLRPC"]),
         module(
-            "OutgoingHTTP", [],
+            "OutgoingHTTP", ["WebBasics"],
             sources: ["InternetAddress.swift", "OutgoingURL.swift", "OutgoingURL+References.swift"]),
         module(
             "Gateways", ["Federation", "Microblog", "OutgoingHTTP"],

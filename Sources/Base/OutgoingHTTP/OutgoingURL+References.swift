@@ -1,4 +1,5 @@
 import Foundation
+import WebBasics
 
 /// Addresses as people and pages write them: with letters of all scripts, and relative to the page.
 extension OutgoingURL {
@@ -16,7 +17,7 @@ extension OutgoingURL {
         let reference = text.trimmingCharacters(in: .whitespacesAndNewlines).prefix { $0 != "#" }
         let path = reference[endOfHost(in: reference)...]
         // `URL` encodes the host. It would encode a path with any letters twice, if a part of it is encoded already.
-        let encoded = path.utf8.map { isInTarget($0) ? String(UnicodeScalar($0)) : "%" + hexadecimal($0) }.joined()
+        let encoded = PercentCoding.encode(String(path), keeping: isInTarget)
         let base = page.flatMap { URL(string: $0.description) }
         return URL(string: reference[..<path.startIndex] + encoded, relativeTo: base).flatMap {
             OutgoingURL($0.absoluteString)
@@ -29,10 +30,5 @@ extension OutgoingURL {
             [nil, ":"].contains(reference[..<slashes.lowerBound].last)
         else { return reference.startIndex }
         return reference[slashes.upperBound...].firstIndex { $0 == "/" || $0 == "?" } ?? reference.endIndex
-    }
-
-    private static func hexadecimal(_ byte: UInt8) -> String {
-        let digits = String(byte, radix: 16, uppercase: true)
-        return digits.count == 1 ? "0" + digits : digits
     }
 }

@@ -1,12 +1,12 @@
 /// Percent-encoding as in the URL standard of the WHATWG.
 package enum PercentCoding {
     /// Decodes a text. A `%` without two hexadecimal digits stands for itself. Nil if the result is not UTF-8.
-    package static func decode(_ text: some StringProtocol, plusIsSpace: Bool = false) -> String? {
+    package static func decode(_ text: Substring, plusIsSpace: Bool = false) -> String? {
         guard text.utf8.contains(where: { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "+") }) else {
             return String(text)
         }
         var bytes: [UInt8] = []
-        var rest = Substring(text).utf8
+        var rest = text.utf8
         while let byte = rest.popFirst() {
             switch byte {
             case UInt8(ascii: "%"):
@@ -28,17 +28,20 @@ package enum PercentCoding {
         Character(Unicode.Scalar(byte)).hexDigitValue.map { UInt8($0) }
     }
 
-    /// Encodes everything except RFC 3986's unreserved characters, so the result can be a path component or a value in a query.
-    package static func encode(_ text: String) -> String {
+    /// Encodes everything except RFC 3986's unreserved characters, so the result can be a path component or a value in
+    /// a query.
+    package static func encode(_ text: String) -> String { encode(text, keeping: isUnreserved) }
+
+    /// - Parameter isAllowed: whether an ASCII character stays as it is. All other bytes are encoded.
+    package static func encode(_ text: String, keeping isAllowed: (UInt8) -> Bool) -> String {
         // Most names need no change.
-        if text.utf8.allSatisfy(isUnreserved) { return text }
+        if text.utf8.allSatisfy({ $0 < 0x80 && isAllowed($0) }) { return text }
         var encoded = ""
         for byte in text.utf8 {
-            if isUnreserved(byte) {
+            if byte < 0x80, isAllowed(byte) {
                 encoded.unicodeScalars.append(Unicode.Scalar(byte))
             } else {
-                let hex = String(byte, radix: 16, uppercase: true)
-                encoded += hex.count == 1 ? "%0\(hex)" : "%\(hex)"
+                encoded += (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
             }
         }
         return encoded
@@ -55,7 +58,7 @@ package enum PercentCoding {
     }
 
     /// The pairs of a query or a form, such as `a=b&c=d`. Nil if they are not percent-encoded UTF-8.
-    package static func pairs(_ text: some StringProtocol) -> [(name: String, value: String)]? {
+    package static func pairs(_ text: String) -> [(name: String, value: String)]? {
         var pairs: [(name: String, value: String)] = []
         for part in text.split(separator: "&") {
             let halves = part.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)

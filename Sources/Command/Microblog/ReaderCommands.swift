@@ -4,6 +4,7 @@ import NIOHTTP1
 import StarlingClient
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 struct FollowCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -26,7 +27,7 @@ struct FollowCommand: AsyncParsableCommand {
         let answer: JSON
         if whom.hasPrefix("#") {
             answer = try await client.ask(
-                "/api/v1/tags/\(WebClient.encoded(String(whom.dropFirst())))/\(verb)", [], .POST)
+                "/api/v1/tags/\(PercentCoding.encode(String(whom.dropFirst())))/\(verb)", [], .POST)
         } else {
             let account = try await client.ask("/api/v1/accounts/lookup", [("acct", whom)])
             answer = try await client.ask("/api/v1/accounts/\(account.member("id") ?? "")/\(verb)", [], .POST)

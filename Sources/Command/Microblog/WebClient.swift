@@ -5,6 +5,7 @@ import NIOHTTP1
 import StarlingClient
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 /// Uses the Mastodon API of one server, as apps do.
 struct WebClient: Sendable {
@@ -49,7 +50,7 @@ struct WebClient: Sendable {
         progress: @escaping @Sendable (JSON) -> Void = { _ in }, sink: (@Sendable ([UInt8]) -> Void)? = nil
     ) async throws -> JSON {
         let isLong = file != nil || packed != nil || sink != nil
-        let pairs = query.map { "\($0.0)=\(Self.encoded($0.1))" }
+        let pairs = query.map { "\($0.0)=\(PercentCoding.encode($0.1))" }
         let uri = path + (pairs.isEmpty ? "" : "?" + pairs.joined(separator: "&"))
         let response: HTTPClient.Response
         do {
@@ -89,7 +90,7 @@ struct WebClient: Sendable {
         let path: String
         switch timeline {
         case .everyone: path = "timelines/public"
-        case .topic(let topic): path = "timelines/tag/\(Self.encoded(PostRules.plain(topic: topic)))"
+        case .topic(let topic): path = "timelines/tag/\(PercentCoding.encode(PostRules.plain(topic: topic)))"
         case .user(let name):
             path =
                 "accounts/\(try await ask("/api/v1/accounts/lookup", [("acct", name.text)]).member("id") ?? "")/statuses"
@@ -106,12 +107,6 @@ struct WebClient: Sendable {
             last = posts.last?.post.id
         }
         return (Array(posts.prefix(limit)), posts.count > limit)
-    }
-
-    static func encoded(_ text: String) -> String {
-        var allowed = CharacterSet(charactersIn: "a"..."z")
-        allowed.insert(charactersIn: "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._~")
-        return text.addingPercentEncoding(withAllowedCharacters: allowed) ?? ""
     }
 
     private static func exitCode(_ status: Int) -> ExitCode {

@@ -1,4 +1,5 @@
 import OutgoingHTTP
+import WebBasics
 
 /// A bucket of a service with the interface of Amazon S3, and the key for it.
 public struct Bucket: Sendable {
@@ -37,7 +38,7 @@ public struct Bucket: Sendable {
             // The URL has the folder in encoded form already, except for the slashes.
             let prefix = folder.map { "\($0)%2F" }.joined() + beginning
             // The parameters are sorted, as the signature requires.
-            let rest = key.isEmpty ? "" : "&start-after=\(Bucket.encode(key))"
+            let rest = key.isEmpty ? "" : "&start-after=\(PercentCoding.encode(key))"
             return url.with(target: "\(url.target)?list-type=2&prefix=\(prefix)\(rest)")
         }
 
@@ -46,16 +47,5 @@ public struct Bucket: Sendable {
             let parts = key.split(separator: "/", omittingEmptySubsequences: false)
             return parts.count == folder.count + 1 ? parts.last.map(String.init) : nil
         }
-    }
-
-    /// Encodes everything except RFC 3986's unreserved characters, as the signature requires.
-    fileprivate static func encode(_ text: String) -> String {
-        text.utf8.map { byte -> String in
-            let character = Character(Unicode.Scalar(byte))
-            if character.isASCII, character.isLetter || character.isNumber || "-._~".contains(character) {
-                return String(character)
-            }
-            return (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-        }.joined()
     }
 }

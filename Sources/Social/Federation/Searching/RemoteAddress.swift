@@ -1,4 +1,5 @@
 import Foundation
+import WebBasics
 
 /// The name or URL of a person or post elsewhere, as people copy or type it.
 package enum RemoteAddress: Hashable, Sendable {
@@ -140,10 +141,6 @@ extension RemoteURL {
 
     /// Encodes what no URL may contain, such as letters of other scripts.
     static func encoded(_ path: String) -> String {
-        path.utf8.map { byte in
-            guard !isAllowed(byte) else { return String(UnicodeScalar(byte)) }
-            let digits = String(byte, radix: 16, uppercase: true)
-            return digits.count == 1 ? "%0\(digits)" : "%\(digits)"
-        }.joined()
+        PercentCoding.encode(path, keeping: isAllowed)
     }
 }

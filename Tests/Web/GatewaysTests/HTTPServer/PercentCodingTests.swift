@@ -11,7 +11,7 @@ struct PercentCodingTests {
             ("50% of %C3%A9", "50% of é"),
         ])
     func lone(text: String, decoded: String) {
-        #expect(PercentCoding.decode(text) == decoded)
+        #expect(PercentCoding.decode(text[...]) == decoded)
     }
 
     @Test("what is not UTF-8 is refused")
