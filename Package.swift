@@ -94,7 +94,7 @@ let engine = folder(
         module("WriteAheadLog", ["ByteCoding", "Raft"]),
         module("Replica", ["CVersion", "ByteCoding", "Raft", "TupleSpace", deque]),
         module("Blobs", ["ByteCoding", "Sodium", "Raft", "WriteAheadLog", deque]),
-        module("Queues", ["TupleSpace"]),
+        module("Queues", ["WebBasics", "TupleSpace"]),
         module(
             "StarlingClient", ["ByteCoding", "InputFiles", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues"]),
         module("ClusterStatus", ["ByteCoding", "ZeroMQ", "Raft", "TupleSpace"]),
@@ -137,7 +137,7 @@ let social = folder(
         module(
             "AccountArchives",
             [
-                "InputFiles", "Localization", "Zlib", "Blobs", "Pictures", "TupleSpace", "TupleJSON", "Federation",
+                "WebBasics", "InputFiles", "Localization", "Zlib", "Blobs", "Pictures", "TupleSpace", "TupleJSON", "Federation",
                 "Microblog",
             ]),
     ])
@@ -326,7 +326,7 @@ let socialTests = folder(
         tests(
             "MicroblogTests",
             [
-                "Federation", "Microblog", "AccountArchives", "InputFiles", "Localization", "Blobs", "Pictures",
+                "WebBasics", "Federation", "Microblog", "AccountArchives", "InputFiles", "Localization", "Blobs", "Pictures",
                 "TupleJSON", "TupleSpace", "Sodium",
             ]),
         tests(

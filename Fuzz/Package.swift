@@ -86,7 +86,7 @@ let package = Package(
         module(
             "Simulation",
             ["ByteCoding", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "ReferenceModel", deque]),
-        module("Queues", ["TupleSpace"]),
+        module("Queues", ["WebBasics", "TupleSpace"]),
         module(
             "StarlingClient", ["ByteCoding", "InputFiles", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues"]),
         module("ClusterStatus", ["ByteCoding", "ZeroMQ", "Raft", "TupleSpace"]),

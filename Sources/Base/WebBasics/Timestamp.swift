@@ -14,10 +14,10 @@ package enum Timestamp {
     /// A time with milliseconds: `2026-02-28T23:59:07.123Z`. Answers contain many of these, so this writes digit by digit.
     package static func precise(milliseconds: UInt64) -> String {
         let seconds = Int(milliseconds / 1_000)
-        let (year, month, day) = civil(days: seconds / 86_400)
+        let date = CivilDate(daysSince1970: seconds / 86_400)
         let second = seconds % 86_400
         let parts: [(number: Int, width: Int, sign: Unicode.Scalar)] = [
-            (min(year, 9_999), 4, "-"), (month, 2, "-"), (day, 2, "T"), (second / 3_600, 2, ":"),
+            (min(date.year, 9_999), 4, "-"), (date.month, 2, "-"), (date.day, 2, "T"), (second / 3_600, 2, ":"),
             (second / 60 % 60, 2, ":"), (second % 60, 2, "."), (Int(milliseconds % 1_000), 3, "Z"),
         ]
         return String(unsafeUninitializedCapacity: 24) { text in
@@ -43,11 +43,9 @@ package enum Timestamp {
 
     /// A time in the format of HTTP: `Sat, 28 Feb 2026 23:59:07 GMT`.
     package static func http(seconds: UInt64) -> String {
-        let days = Int(seconds / 86_400)
-        let (year, month, day) = civil(days: days)
-        // 1 January 1970 was a Thursday.
-        let weekday = ["Thu", "Fri", "Sat", "Sun", "Mon", "Tue", "Wed"][days % 7]
-        return "\(weekday), \(pad(day, 2)) \(months[month - 1]) \(pad(year, 4)) \(clock(seconds)) GMT"
+        let date = CivilDate(daysSince1970: Int(seconds / 86_400))
+        let weekday = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"][date.weekday]
+        return "\(weekday), \(pad(date.day, 2)) \(months[date.month - 1]) \(pad(date.year, 4)) \(clock(seconds)) GMT"
     }
 
     private static let months = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"]
@@ -76,8 +74,8 @@ package enum Timestamp {
 
     private static func parts(_ milliseconds: UInt64) -> (date: String, time: String) {
         let seconds = milliseconds / 1_000
-        let (year, month, day) = civil(days: Int(seconds / 86_400))
-        return ("\(pad(year, 4))-\(pad(month, 2))-\(pad(day, 2))", clock(seconds))
+        let date = CivilDate(daysSince1970: Int(seconds / 86_400))
+        return ("\(pad(date.year, 4))-\(pad(date.month, 2))-\(pad(date.day, 2))", clock(seconds))
     }
 
     /// Reads a time in the form of `iso8601(milliseconds:)`; nil for other forms.
@@ -86,28 +84,14 @@ package enum Timestamp {
         guard text.utf8.count == 20, parts.count == 6, (1..<10_000).contains(parts[0]),
             parts[1...].allSatisfy({ $0 < 100 })
         else { return nil }
-        let (year, month, day) = (parts[1] > 2 ? parts[0] : parts[0] - 1, (parts[1] + 9) % 12, parts[2])
-        // Days count from 1 March of the year 0, as in `civil(days:)`.
-        let days = year * 365 + year / 4 - year / 100 + year / 400 + (153 * month + 2) / 5 + day - 1
-        guard days >= 719_468 else { return nil }
-        return ((days - 719_468) * 86_400 + parts[3] * 3_600 + parts[4] * 60 + parts[5]) * 1_000
+        let days = CivilDate(year: Int(parts[0]), month: Int(parts[1]), day: Int(parts[2])).daysSince1970
+        guard days >= 0 else { return nil }
+        return (UInt64(days) * 86_400 + parts[3] * 3_600 + parts[4] * 60 + parts[5]) * 1_000
     }
 
     private static func clock(_ seconds: UInt64) -> String {
         let second = Int(seconds % 86_400)
         return "\(pad(second / 3_600, 2)):\(pad(second / 60 % 60, 2)):\(pad(second % 60, 2))"
-    }
-
-    /// Counts in eras of 400 years that begin on 1 March, so that the leap day is the last day of a year.
-    private static func civil(days: Int) -> (year: Int, month: Int, day: Int) {
-        let shifted = days + 719_468
-        let era = shifted / 146_097
-        let dayOfEra = shifted % 146_097
-        let yearOfEra = (dayOfEra - dayOfEra / 1_460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
-        let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-        let shiftedMonth = (5 * dayOfYear + 2) / 153
-        let month = shiftedMonth < 10 ? shiftedMonth + 3 : shiftedMonth - 9
-        return (era * 400 + yearOfEra + (month <= 2 ? 1 : 0), month, dayOfYear - (153 * shiftedMonth + 2) / 5 + 1)
     }
 
     private static func pad(_ number: Int, _ width: Int) -> String {

@@ -1,5 +1,5 @@
-import Glibc
 import OutgoingHTTP
+import WebBasics
 
 /// Why an object store refused a request, and what an operator can do about it.
 struct BucketRefusal {
@@ -16,9 +16,6 @@ struct BucketRefusal {
 
     /// Services refuse signatures that are older than this.
     private static let clockSeconds = 15 * 60
-    private static let months: [Substring] = [
-        "Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec",
-    ]
 
     /// - now: the time of the request, in seconds since 1970.
     init(_ reply: OutgoingReply, of bucket: Bucket, now: Int) {
@@ -77,22 +74,8 @@ struct BucketRefusal {
 
     private var isClockWrong: Bool {
         if code == "RequestTimeTooSkewed" { return true }
-        guard [400, 401, 403].contains(reply.status), let time = reply.header("Date").flatMap(Self.seconds) else {
-            return false
-        }
-        return abs(time - now) > Self.clockSeconds
-    }
-
-    /// Reads a time in the format of HTTP, such as `Sat, 28 Feb 2026 23:59:07 GMT`.
-    /// - Returns: seconds since 1970.
-    private static func seconds(_ date: String) -> Int? {
-        let words = date.split(separator: " ")
-        guard words.count == 6, let month = months.firstIndex(of: words[2]) else { return nil }
-        let numbers = ([words[1], words[3]] + words[4].split(separator: ":")).compactMap { Int32($0) }
-        guard numbers.count == 5 else { return nil }
-        var parts = tm()
-        (parts.tm_mday, parts.tm_mon, parts.tm_year) = (numbers[0], Int32(month), numbers[1] - 1_900)
-        (parts.tm_hour, parts.tm_min, parts.tm_sec) = (numbers[2], numbers[3], numbers[4])
-        return timegm(&parts)
+        guard [400, 401, 403].contains(reply.status), let time = reply.header("Date").flatMap(Timestamp.seconds(http:))
+        else { return false }
+        return abs(Int(time) - now) > Self.clockSeconds
     }
 }

@@ -89,8 +89,7 @@ public struct CronSchedule: Sendable {
         (first..<first + Self.horizon).lazy.filter { day in
             let date = CivilDate(daysSince1970: day)
             guard months.contains(date.month) else { return false }
-            // The first of January 1970 was a Thursday.
-            let matches = (days.contains(date.day), weekdays.contains((day % 7 + 11) % 7))
+            let matches = (days.contains(date.day), weekdays.contains(date.weekday))
             return matchesEither ? matches.0 || matches.1 : matches.0 && matches.1
         }
     }
@@ -149,22 +148,6 @@ private struct CronField {
 
     private static func number(_ text: Substring) -> Int? {
         text.utf8.allSatisfy { (48...57).contains($0) } ? Int(text) : nil
-    }
-}
-
-private struct CivilDate {
-    var month: Int
-    var day: Int
-
-    /// Counts in years that begin in March, so that a leap day is the last day of its year. 400 such years always have the same number of days.
-    init(daysSince1970 days: Int) {
-        let shifted = days + 719_468
-        let dayOfEra = shifted - Int((Double(shifted) / 146_097).rounded(.down)) * 146_097
-        let yearOfEra = (dayOfEra - dayOfEra / 1_460 + dayOfEra / 36_524 - dayOfEra / 146_096) / 365
-        let dayOfYear = dayOfEra - (365 * yearOfEra + yearOfEra / 4 - yearOfEra / 100)
-        let shiftedMonth = (5 * dayOfYear + 2) / 153
-        day = dayOfYear - (153 * shiftedMonth + 2) / 5 + 1
-        month = shiftedMonth < 10 ? shiftedMonth + 3 : shiftedMonth - 9
     }
 }
 

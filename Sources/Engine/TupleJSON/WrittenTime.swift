@@ -1,14 +1,7 @@
 import Foundation
 
-/// Reads and writes times in files and requests (ISO 8601).
+/// Reads the times that other programs write in files and requests (ISO 8601).
 package enum WrittenTime {
-    /// Writes a time such as `2026-02-28T23:59:07.123Z`.
-    package static func text(milliseconds: UInt64) -> String {
-        let date = Date(timeIntervalSince1970: TimeInterval(milliseconds / 1_000)).formatted(.iso8601)
-        let rest = String(milliseconds % 1_000)
-        return "\(date.dropLast()).\(String(repeating: "0", count: 3 - rest.count))\(rest)Z"
-    }
-
     /// Reads a time with or without a fraction, in any time zone.
     /// - Returns: milliseconds since 1970; nil for any other text, and for times before 1970.
     package static func milliseconds(_ text: String) -> UInt64? {

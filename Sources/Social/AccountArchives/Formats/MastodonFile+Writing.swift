@@ -1,6 +1,7 @@
 import Microblog
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 /// Writes the files of a Mastodon archive, so that its readers open archives of Starling, too.
 extension MastodonFile {
@@ -64,7 +65,7 @@ extension MastodonFile {
         _ post: AccountExport.Post, by name: AccountName, _ links: SiteLinks, _ now: UInt64
     ) -> JSON {
         let (id, actor) = (links.post(post.id), links.person(name))
-        let time = post.time.map { JSON.string(WrittenTime.text(milliseconds: $0)) } ?? .null
+        let time = post.time.map { JSON.string(Timestamp.precise(milliseconds: $0)) } ?? .null
         let (to, cc) = readers(of: post, followers: .string("\(actor)/followers"), links)
         let text = post.words
         let content = JSON.string(links.html(text))
@@ -128,7 +129,7 @@ extension MastodonFile {
                 "replies": ["type": "Collection", "totalItems": .count(votes?[place] ?? 0)],
             ]
         }
-        let end = JSON.string(WrittenTime.text(milliseconds: results.poll.end))
+        let end = JSON.string(Timestamp.precise(milliseconds: results.poll.end))
         let poll: JSON = [
             "endTime": end, "votersCount": .count(results.voters),
         ]

@@ -1,6 +1,7 @@
 import Federation
 import Microblog
 import TupleJSON
+import WebBasics
 
 /// The lists, filters, notes and other things of a user in Starling's own file.
 extension PersonalExport {
@@ -99,7 +100,7 @@ extension PersonalExport.Filter {
     fileprivate var json: JSON {
         [
             "title": .string(title), "places": .array(places.map { .string($0.rawValue) }),
-            "action": .string(action.rawValue), "end": .text(end.map { WrittenTime.text(milliseconds: $0) }),
+            "action": .string(action.rawValue), "end": .text(end.map { Timestamp.precise(milliseconds: $0) }),
             "words": .array(words.map { ["word": .string($0.text), "whole": .bool($0.isWhole)] }),
         ]
     }

@@ -3,6 +3,7 @@ import Microblog
 import Localization
 import TupleJSON
 import TupleSpace
+import WebBasics
 
 extension AccountExport {
     /// The account's data as a JSON file.
@@ -58,7 +59,7 @@ enum StarlingFile {
     private static func post(_ post: AccountExport.Post, _ now: UInt64) -> JSON {
         var members: [JSON.Member] = []
         func add(_ name: String, _ value: JSON?) { if let value { members.append(.init(name, value)) } }
-        add("time", post.time.map { .string(WrittenTime.text(milliseconds: $0)) })
+        add("time", post.time.map { .string(Timestamp.precise(milliseconds: $0)) })
         add("topic", post.topic.map { .string($0) })
         add("message", .string(post.message))
         add("id", .string(post.id))
@@ -84,7 +85,7 @@ enum StarlingFile {
     private static func poll(_ results: PollResults, _ now: UInt64) -> JSON {
         let votes = results.votes(at: now)
         return [
-            "end": .string(WrittenTime.text(milliseconds: results.poll.end)), "voters": .count(results.voters),
+            "end": .string(Timestamp.precise(milliseconds: results.poll.end)), "voters": .count(results.voters),
             "options": .array(
                 results.poll.options.enumerated().map { place, title in
                     ["title": .string(title), "votes": votes.map { .count($0[place]) } ?? .null]
@@ -173,7 +174,7 @@ extension FollowOptions {
         if !languages.isEmpty { members.append(.init("languages", .array(languages.map { .string($0) }))) }
         if hearsMuted { members.append(.init("notifications", true)) }
         if let mutedUntil {
-            members.append(.init("muted_until", .string(WrittenTime.text(milliseconds: mutedUntil))))
+            members.append(.init("muted_until", .string(Timestamp.precise(milliseconds: mutedUntil))))
         }
         return .object(members)
     }

@@ -1,4 +1,5 @@
 import TupleJSON
+import WebBasics
 
 /// Names and rules that all ActivityStreams documents share: https://www.w3.org/TR/activitystreams-core/
 package enum Documents {
@@ -63,7 +64,7 @@ extension JSON {
     static func list(_ texts: [String]) -> JSON { .array(texts.map { .string($0) }) }
     /// Nil for an empty text, which is left out of documents.
     static func written(_ text: String) -> JSON? { text.isEmpty ? .none : .string(text) }
-    static func time(_ milliseconds: UInt64) -> JSON { .string(WrittenTime.text(milliseconds: milliseconds)) }
+    static func time(_ milliseconds: UInt64) -> JSON { .string(Timestamp.precise(milliseconds: milliseconds)) }
 
     fileprivate func isWithin(_ depth: Int) -> Bool {
         switch self {

@@ -4,6 +4,7 @@ import Federation
 import Localization
 import Testing
 import TupleJSON
+import WebBasics
 
 /// Files as other services and this one hand them out, and as people save them.
 @Suite("Files with somebody's own data")
@@ -333,7 +334,7 @@ struct AccountFileTests {
             #expect(WrittenTime.milliseconds(text) == 1_714_557_600_000, "\(text)")
         }
         #expect(WrittenTime.milliseconds("2024-05-01T10:00:00.1234567Z") == 1_714_557_600_123)
-        #expect(WrittenTime.text(milliseconds: 1_714_557_600_007) == "2024-05-01T10:00:00.007Z")
+        #expect(Timestamp.precise(milliseconds: 1_714_557_600_007) == "2024-05-01T10:00:00.007Z")
         for text in ["", "yesterday", "1950-01-01T00:00:00Z"] {
             #expect(WrittenTime.milliseconds(text) == nil, "\(text)")
         }
