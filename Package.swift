@@ -71,12 +71,12 @@ let base = folder(
         module("Localization", []),
         module("WebBasics", ["ByteCoding"]),
         module("Sodium", ["CSodium"]),
-        module("ZeroMQ", ["CZeroMQ"]),
+        module("ZeroMQ", ["WebBasics", "CZeroMQ"]),
         module("Zlib", ["CZlib"]),
         module(
             "Certificates",
             [
-                "InputFiles", "ZeroMQ",
+                "WebBasics", "InputFiles", "ZeroMQ",
                 tls("X509", "swift-certificates"),
                 tls("SwiftASN1", "swift-asn1"),
                 tls("Crypto", "swift-crypto"),
@@ -101,7 +101,7 @@ let engine = folder(
         module(
             "PeerTransport",
             [
-                "InputFiles", "ZeroMQ", "Certificates", "Raft",
+                "InputFiles", "WebBasics", "ZeroMQ", "Certificates", "Raft",
                 deque,
                 tls("X509", "swift-certificates"),
                 nioCore, nioPosix,
@@ -113,7 +113,7 @@ let engine = folder(
         module(
             "Cluster",
             [
-                "CProcessID", "ByteCoding", "InputFiles", "Sodium", "ZeroMQ", "Certificates", "Raft", "TupleSpace",
+                "WebBasics", "CProcessID", "ByteCoding", "InputFiles", "Sodium", "ZeroMQ", "Certificates", "Raft", "TupleSpace",
                 "WriteAheadLog", "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport", "Blobs",
             ]),
         module("ObjectStorage", ["WebBasics", "InputFiles", "Sodium", "WriteAheadLog", "Blobs", "OutgoingHTTP"]),
@@ -278,7 +278,7 @@ let baseTests = folder(
             ]),
         tests(
             "OutgoingHTTPTests",
-            ["TestReceiver", "OutgoingHTTP", "ObjectStorage", "WebPush", "Blobs", "Certificates", "ZeroMQ", crypto],
+            ["WebBasics", "TestReceiver", "OutgoingHTTP", "ObjectStorage", "WebPush", "Blobs", "Certificates", "ZeroMQ", crypto],
             exclude: ["object_store.py"]),
     ])
 

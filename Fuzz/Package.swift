@@ -69,12 +69,12 @@ let package = Package(
         module(
             "Certificates",
             [
-                "InputFiles", "ZeroMQ",
+                "WebBasics", "InputFiles", "ZeroMQ",
                 .product(name: "X509", package: "swift-certificates"),
                 .product(name: "SwiftASN1", package: "swift-asn1"),
                 .product(name: "Crypto", package: "swift-crypto"),
             ]),
-        module("ZeroMQ", ["CZeroMQ"]),
+        module("ZeroMQ", ["WebBasics", "CZeroMQ"]),
         module("Raft", ["ByteCoding", deque]),
         module("TupleSpace", ["ByteCoding", "CRE2", deque]),
         module("ClientProtocol", ["ByteCoding", "TupleSpace"]),
@@ -93,7 +93,7 @@ let package = Package(
         module(
             "PeerTransport",
             [
-                "InputFiles", "ZeroMQ", "Certificates", "Raft",
+                "InputFiles", "WebBasics", "ZeroMQ", "Certificates", "Raft",
                 deque,
                 .product(name: "X509", package: "swift-certificates"),
                 .product(name: "SwiftASN1", package: "swift-asn1"),
@@ -106,7 +106,7 @@ let package = Package(
         module(
             "Cluster",
             [
-                "ByteCoding", "InputFiles", "Sodium", "ZeroMQ", "Certificates", "Raft", "TupleSpace", "WriteAheadLog",
+                "WebBasics", "ByteCoding", "InputFiles", "Sodium", "ZeroMQ", "Certificates", "Raft", "TupleSpace", "WriteAheadLog",
                 "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport", "Blobs",
             ]),
         module("TupleJSON", ["ByteCoding", "TupleSpace"]),
@@ -122,7 +122,7 @@ let package = Package(
         module("LegacyClients", ["TupleSpace"], sources: ["XMLRPC"]),
         module(
             "OutgoingHTTP", ["WebBasics"],
-            sources: ["InternetAddress.swift", "OutgoingURL.swift", "OutgoingURL+References.swift"]),
+            sources: ["OutgoingURL.swift", "OutgoingURL+References.swift"]),
         module(
             "Gateways", ["Federation", "Microblog", "OutgoingHTTP"],
             sources: ["Previews/HTMLTags.swift", "Previews/PageEncoding.swift", "Previews/PageHead.swift"]),

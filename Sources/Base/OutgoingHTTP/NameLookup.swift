@@ -1,5 +1,6 @@
 import Foundation
 import Glibc
+import WebBasics
 
 /// Asks the system for the addresses of names. An answer may take long, and a question cannot be cancelled, so each question has its own thread.
 final class NameLookup: Sendable {
@@ -7,14 +8,14 @@ final class NameLookup: Sendable {
     static let limit = 64
 
     private let turns = HostTurns(inAll: limit)
-    private let ask: @Sendable (String) -> [InternetAddress]
+    private let ask: @Sendable (String) -> [IPAddress]
 
     /// - ask: may take any time.
-    init(ask: @escaping @Sendable (String) -> [InternetAddress] = NameLookup.askSystem) { self.ask = ask }
+    init(ask: @escaping @Sendable (String) -> [IPAddress] = NameLookup.askSystem) { self.ask = ask }
 
     /// Finds the addresses of a name. If the task is cancelled, it returns at once, without addresses.
-    func addresses(of name: String) async -> [InternetAddress] {
-        let (answers, answer) = AsyncStream.makeStream(of: [InternetAddress].self)
+    func addresses(of name: String) async -> [IPAddress] {
+        let (answers, answer) = AsyncStream.makeStream(of: [IPAddress].self)
         // An open question keeps its place until it is answered, even if nobody waits for it any more.
         let question = Task { [turns, ask] in
             await turns.run(name) {
@@ -31,7 +32,7 @@ final class NameLookup: Sendable {
         return []
     }
 
-    static func askSystem(_ name: String) -> [InternetAddress] {
+    static func askSystem(_ name: String) -> [IPAddress] {
         var hints = addrinfo()
         hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
         // Leave out IPv6 addresses on machines that cannot reach them.
@@ -39,10 +40,10 @@ final class NameLookup: Sendable {
         var list: UnsafeMutablePointer<addrinfo>?
         guard getaddrinfo(name, nil, &hints, &list) == 0 else { return [] }
         defer { freeaddrinfo(list) }
-        var addresses: [InternetAddress] = []
+        var addresses: [IPAddress] = []
         var next = list
         while let entry = next {
-            if let address = entry.pointee.ai_addr, let found = InternetAddress(UnsafePointer(address)) {
+            if let address = entry.pointee.ai_addr, let found = IPAddress(socketAddress: address) {
                 addresses.append(found)
             }
             next = entry.pointee.ai_next

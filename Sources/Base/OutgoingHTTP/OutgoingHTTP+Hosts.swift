@@ -4,12 +4,13 @@ import NIOCore
 import NIOHTTP1
 import NIOSSL
 import Synchronization
+import WebBasics
 
 extension OutgoingHTTP {
     /// The place to which the requests for a host go.
     struct Place: Equatable {
         /// Nil to use the addresses of the host's name.
-        var address: InternetAddress?
+        var address: IPAddress?
         var port: Int
         var isSecure: Bool
     }

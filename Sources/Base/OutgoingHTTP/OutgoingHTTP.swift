@@ -1,4 +1,5 @@
 import Synchronization
+import WebBasics
 
 /// Sends requests to other servers, and keeps connections open for the next requests.
 public final class OutgoingHTTP: Sendable {
@@ -63,8 +64,8 @@ public final class OutgoingHTTP: Sendable {
     ///   - addresses: all addresses of the name. A single one that is not public is enough to refuse the name, because it suggests an attack.
     ///   - last: the address of the last requests. It stays the same, so that their connections can be used, unless the host did not answer there.
     static func address(
-        among addresses: [InternetAddress], of name: String, last: InternetAddress? = nil, hasFailed: Bool = false
-    ) throws(OutgoingFailure) -> InternetAddress {
+        among addresses: [IPAddress], of name: String, last: IPAddress? = nil, hasFailed: Bool = false
+    ) throws(OutgoingFailure) -> IPAddress {
         guard let first = addresses.first else { throw OutgoingFailure(.unknownName, "no address is known of \(name)") }
         guard addresses.allSatisfy(\.isPublic) else {
             throw OutgoingFailure(.refused, "\(name) is not on the public Internet")

@@ -1,7 +1,9 @@
+import WebBasics
+
 /// A host that the operator names. Its requests go to this address, wherever that is. This is for private networks and for tests.
 public struct OutgoingHost: Hashable, Sendable {
     public let name: String
-    let address: InternetAddress
+    let address: IPAddress
     let port: Int
     /// Whether to use https. The certificate must be valid for the name.
     let isSecure: Bool
@@ -13,7 +15,7 @@ public struct OutgoingHost: Hashable, Sendable {
             named.host == halves[0].lowercased()
         else { return nil }
         let place = halves[1].contains("://") ? String(halves[1]) : "https://\(halves[1])"
-        guard let url = OutgoingURL(place), url.target == "/", let address = InternetAddress(url.host) else {
+        guard let url = OutgoingURL(place), url.target == "/", let address = IPAddress(url.host) else {
             return nil
         }
         (name, self.address, port, isSecure) = (named.host, address, url.port, url.isSecure)

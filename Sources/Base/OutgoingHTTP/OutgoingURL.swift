@@ -1,3 +1,5 @@
+import WebBasics
+
 /// The address of a request, such as `https://push.example/a?b`.
 public struct OutgoingURL: Hashable, Sendable, CustomStringConvertible {
     public let isSecure: Bool
@@ -41,7 +43,7 @@ public struct OutgoingURL: Hashable, Sendable, CustomStringConvertible {
         guard !isBracketed || end != nil else { return nil }
         let (name, rest) = (authority[..<(end ?? authority.endIndex)], authority[(end ?? authority.endIndex)...])
         let host = name.trimmingPrefix("[").prefix { $0 != "]" }.lowercased()
-        guard isBracketed ? InternetAddress(host)?.isVersion4 == false : isHost(host) else { return nil }
+        guard isBracketed ? IPAddress(host)?.isVersion4 == false : isHost(host) else { return nil }
         if rest.isEmpty { return (host, usualPort) }
         guard rest.hasPrefix(":"), rest.utf8.dropFirst().allSatisfy(isDigit), let port = UInt16(rest.dropFirst()),
             port > 0

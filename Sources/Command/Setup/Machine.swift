@@ -39,9 +39,9 @@ enum Machine {
         var found: [LocalNetwork] = []
         for entry in sequence(first: first, next: { $0?.pointee.ifa_next }) {
             guard let entry = entry?.pointee, entry.ifa_flags & UInt32(IFF_UP) != 0,
-                let address = entry.ifa_addr.flatMap({ ipAddress($0) }), !address.isLoopback, !isLocalToLink(address)
+                let address = entry.ifa_addr.flatMap({ IPAddress(socketAddress: $0) }), !address.isLoopback, !isLocalToLink(address)
             else { continue }
-            let mask = entry.ifa_netmask.flatMap { ipAddress($0) }?.bytes ?? []
+            let mask = entry.ifa_netmask.flatMap { IPAddress(socketAddress: $0) }?.bytes ?? []
             found.append(
                 LocalNetwork(
                     interface: String(cString: entry.ifa_name), address: address,
@@ -50,20 +50,6 @@ enum Machine {
         let route = defaultInterface()
         let isFirst = { (found: LocalNetwork) in found.interface == route && found.address.bytes.count == 4 }
         return found.filter(isFirst) + found.filter { !isFirst($0) }
-    }
-
-    private static func ipAddress(_ address: UnsafeMutablePointer<sockaddr>) -> IPAddress? {
-        switch Int32(address.pointee.sa_family) {
-        case AF_INET:
-            address.withMemoryRebound(to: sockaddr_in.self, capacity: 1) { pointer in
-                IPAddress(bytes: withUnsafeBytes(of: pointer.pointee.sin_addr) { Array($0) })
-            }
-        case AF_INET6:
-            address.withMemoryRebound(to: sockaddr_in6.self, capacity: 1) { pointer in
-                IPAddress(bytes: withUnsafeBytes(of: pointer.pointee.sin6_addr) { Array($0) })
-            }
-        default: nil
-        }
     }
 
     /// Whether the address is in fe80::/10 or 169.254.0.0/16.
@@ -88,7 +74,7 @@ enum Machine {
         guard getaddrinfo(name, nil, &hints, &first) == 0 else { return [] }
         defer { freeaddrinfo(first) }
         return sequence(first: first, next: { $0?.pointee.ai_next }).compactMap { entry in
-            entry?.pointee.ai_addr.flatMap { ipAddress($0) }
+            entry?.pointee.ai_addr.flatMap { IPAddress(socketAddress: $0) }
         }
     }
 

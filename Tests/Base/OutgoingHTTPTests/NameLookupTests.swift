@@ -2,6 +2,7 @@
 import Foundation
 import Synchronization
 import Testing
+import WebBasics
 
 @Suite("Questions for addresses")
 struct NameLookupTests {
@@ -9,7 +10,7 @@ struct NameLookupTests {
     func slowNames() async throws {
         let asked = Mutex(0)
         let answer = DispatchSemaphore(value: 0)
-        let found = try #require(InternetAddress("192.0.2.1"))
+        let found = try #require(IPAddress("192.0.2.1"))
         let lookup = NameLookup { name in
             guard name.hasPrefix("slow") else { return [found] }
             asked.withLock { $0 += 1 }

@@ -1,5 +1,6 @@
 @testable import OutgoingHTTP
 import Testing
+import WebBasics
 
 @Suite("Addresses of requests")
 struct OutgoingURLTests {
@@ -65,10 +66,10 @@ struct OutgoingURLTests {
     @Test("lead elsewhere for hosts that the operator names")
     func named() throws {
         let plain = try #require(OutgoingHost("Push.example=http://127.0.0.1:9001"))
-        #expect(plain.name == "push.example" && plain.address == InternetAddress("127.0.0.1") && plain.port == 9_001)
+        #expect(plain.name == "push.example" && plain.address == IPAddress("127.0.0.1") && plain.port == 9_001)
         #expect(!plain.isSecure)
         let secure = try #require(OutgoingHost("push.example=[fd00::1]"))
-        #expect(secure.isSecure && secure.port == 443 && secure.address == InternetAddress("fd00::1"))
+        #expect(secure.isSecure && secure.port == 443 && secure.address == IPAddress("fd00::1"))
         for text in [
             "push.example", "push.example=", "=127.0.0.1", "push.example=other.example", "push.example/x=127.0.0.1",
             "push.example:443=127.0.0.1", "127.0.0.1=127.0.0.1", "push.example=127.0.0.1/x", "push.example=127.1",

@@ -1,5 +1,6 @@
 @testable import OutgoingHTTP
 import Testing
+import WebBasics
 
 @Suite("Clients for many hosts")
 struct RecentEntriesTests {
@@ -16,7 +17,7 @@ struct RecentEntriesTests {
 
     @Test("stay at an address of the host while it answers there")
     func addresses() throws {
-        let all = try ["192.0.1.1", "192.0.1.2", "192.0.1.3"].map { try #require(InternetAddress($0)) }
+        let all = try ["192.0.1.1", "192.0.1.2", "192.0.1.3"].map { try #require(IPAddress($0)) }
         #expect(try OutgoingHTTP.address(among: all, of: "a.example") == all[0])
         #expect(try OutgoingHTTP.address(among: all, of: "a.example", last: all[1]) == all[1])
         #expect(try OutgoingHTTP.address(among: all, of: "a.example", last: all[1], hasFailed: true) == all[2])

@@ -1,4 +1,5 @@
 import NIOCore
+import WebBasics
 
 /// Counts the connections of other machines, which have not proved yet that they are members. One machine must not take the places of all servers.
 struct IncomingConnections: Sendable {
@@ -29,17 +30,7 @@ struct IncomingConnections: Sendable {
     /// The part of an address that tells machines apart: all of an IPv4 address, and the network's part of an IPv6 address, because a machine may use
     /// any other part.
     static func machine(at address: SocketAddress?) -> [UInt8] {
-        guard let address else { return [] }
-        let bytes = address.withSockAddr { Array(UnsafeRawBufferPointer(start: $0, count: $1)) }
-        // The address comes after the family and the port. In IPv6, it also comes after the flow.
-        switch address.protocol {
-        case .inet: return Array(bytes.dropFirst(4).prefix(4))
-        case .inet6:
-            let address = bytes.dropFirst(8).prefix(16)
-            // A port that is open for both versions sees IPv4 addresses as `::ffff:192.0.2.1`.
-            let isVersion4 = address.prefix(12).elementsEqual([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff])
-            return Array(isVersion4 ? address.suffix(4) : address.prefix(8))
-        default: return []
-        }
+        let machine = address?.withSockAddr { pointer, _ in IPAddress(socketAddress: pointer) }
+        return Array(machine?.bytes.prefix(8) ?? [])
     }
 }

@@ -1,10 +1,12 @@
+import WebBasics
+
 /// The value of a `Host` header: a name or an address, and perhaps a port.
 struct Authority: Equatable, Sendable {
     /// The host in lower case. An IPv6 address has no brackets.
     let host: String
     let port: Int?
     /// Nil if the host is a name.
-    let address: NetworkAddress?
+    let address: IPAddress?
 
     /// Nil for a text that no browser would send.
     init?(_ text: some StringProtocol) {
@@ -20,7 +22,7 @@ struct Authority: Equatable, Sendable {
             // A dot at the end only marks the name as complete.
             host = (name.hasSuffix(".") ? name.dropLast() : name).lowercased()
         }
-        address = NetworkAddress(host)
+        address = IPAddress(host)
         guard !host.isEmpty, isBracketed == host.contains(":"), !isBracketed || address != nil,
             host.utf8.count <= 253, host.utf8.allSatisfy(Self.isPlain)
         else { return nil }

@@ -1,5 +1,6 @@
 import HTTPTypes
 import HummingbirdCore
+import WebBasics
 
 /// Refuses requests to names that are not ours, against DNS rebinding.
 ///
@@ -96,7 +97,7 @@ package struct HostNames: Sendable {
         if request.headerFields[.secFetchSite] != nil { return true }
         // Browsers keep cookies by name. So a page under another name is not signed in, and may do no more than pages of all sites may do by `/api`.
         if await hasAccounts() { return true }
-        guard !(NetworkAddress(host)?.isLoopback ?? Authority(host)?.isLoopback ?? false) else { return false }
+        guard !(IPAddress(host)?.isLoopback ?? Authority(host)?.isLoopback ?? false) else { return false }
         // A local name can be assigned only within this network, where people reach the port anyway. A change without `Origin` comes from no page.
         return Self.isLocal(name.host)
             || ![.get, .head].contains(request.method) && request.headerFields[.origin] == nil

@@ -1,4 +1,5 @@
 import HTTPTypes
+import WebBasics
 
 /// How a request reached this server: by which address, from which client, and whether it was encrypted. Links, cookies and request limits depend on
 /// this.
@@ -11,7 +12,7 @@ package struct RequestOrigin: Sendable {
     /// Whether the browser used TLS, up to this server or up to a proxy.
     package var isSecure: Bool
     /// The client's address; nil for a socket without one.
-    package var client: NetworkAddress?
+    package var client: IPAddress?
 
     /// The beginning of all our links, such as `https://starling.example`.
     package var baseURL: String { publicAddress?.description ?? "http\(isSecure ? "s" : "")://\(host)" }
@@ -48,7 +49,7 @@ package struct OriginResolver: Sendable {
         self.knownAddresses = knownAddresses
     }
 
-    package func origin(_ request: HTTPRequest, from peer: NetworkAddress?) -> RequestOrigin {
+    package func origin(_ request: HTTPRequest, from peer: IPAddress?) -> RequestOrigin {
         let step = proxies.origin(request.headerFields, from: peer)
         var isSecure = step.scheme == "https"
         // A client that uses our public name also uses its scheme, even if no proxy says so. With another name, it may have bypassed the proxy.

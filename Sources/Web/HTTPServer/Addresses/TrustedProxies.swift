@@ -23,17 +23,17 @@ package struct TrustedProxies: Equatable, Sendable {
         self.ranges = ranges
     }
 
-    package func trust(_ address: NetworkAddress) -> Bool { ranges.contains { $0.contains(address) } }
+    package func trust(_ address: IPAddress) -> Bool { ranges.contains { $0.contains(address) } }
 
     /// One step of a request's way, as described by the proxy that received it.
     package struct Step: Equatable {
         /// Nil if the proxy does not know the client's address, or hides it.
-        package var client: NetworkAddress?
+        package var client: IPAddress?
         package var scheme: String?
     }
 
     /// The request's client and scheme according to a trusted proxy. Without one, the client is the peer.
-    package func origin(_ headers: HTTPFields, from peer: NetworkAddress?) -> Step {
+    package func origin(_ headers: HTTPFields, from peer: IPAddress?) -> Step {
         guard let peer, trust(peer) else { return Step(client: peer) }
         let ways = [Self.steps(headers[values: .forwardedFor]), Self.forwarded(headers[values: .forwarded])]
             .filter { !$0.isEmpty }.map { client(of: $0, before: peer) }
@@ -46,7 +46,7 @@ package struct TrustedProxies: Equatable, Sendable {
     }
 
     /// The nearest step that is not one of our proxies. The client may have made up the steps before it.
-    private func client(of way: [Step], before peer: NetworkAddress) -> Step {
+    private func client(of way: [Step], before peer: IPAddress) -> Step {
         var nearest = Step(client: peer)
         for step in way.reversed() {
             guard let client = step.client else { return nearest }
@@ -64,7 +64,7 @@ package struct TrustedProxies: Equatable, Sendable {
 
     private static func steps(_ fields: [String]) -> [Step] {
         fields.flatMap { $0.split(separator: ",") }.map {
-            Step(client: Authority(trimmed($0))?.address ?? NetworkAddress(trimmed($0)))
+            Step(client: Authority(trimmed($0))?.address ?? IPAddress(trimmed($0)))
         }
     }
 

@@ -1,6 +1,7 @@
 import HTTPTypes
 import NIOCore
 import NIOHTTPTypes
+import WebBasics
 
 /// Tells request handlers whether the client hung up during their request, and whether a reply has arrived. Lives on the connection's event loop.
 ///
@@ -117,7 +118,7 @@ package struct Connection: Sendable {
     func lacksRequest(_ id: String) -> Bool { open?.isProxy == false && connections?.arrivals.lacks(id) == true }
 
     /// Notes the client for whom a proxy sends a request; nil once the request is answered.
-    func note(client: NetworkAddress?) {
+    func note(client: IPAddress?) {
         if let open { connections?.note(open, bears: client) }
     }
 

@@ -1,6 +1,7 @@
 import NIOCore
 import NIOPosix
 import Synchronization
+import WebBasics
 
 /// The connections of one server by client address. No address can keep others out: once it has its share, each new connection ends an older one that
 /// waits for its client.
@@ -55,7 +56,7 @@ package final class OpenConnections: Sendable {
     // MARK: - Coming and going
 
     func add(_ channel: any Channel) -> OpenConnection {
-        let peer = NetworkAddress(channel.remoteAddress)
+        let peer = IPAddress(channel.remoteAddress)
         let connection = OpenConnection(channel, isProxy: peer.map(proxies.trust) ?? false)
         place(connection, at: connection.isProxy ? nil : peer?.network ?? "")
         return connection
@@ -71,7 +72,7 @@ package final class OpenConnections: Sendable {
 
     /// Counts a proxy's connection as the client's while it carries the client's request.
     /// - client: nil once the request is answered.
-    func note(_ connection: OpenConnection, bears client: NetworkAddress?) {
+    func note(_ connection: OpenConnection, bears client: IPAddress?) {
         guard connection.isProxy else { return }
         // A proxy that sends its own requests, such as health checks, is still a proxy.
         place(connection, at: client.flatMap { proxies.trust($0) ? nil : $0.network }, isNew: false)

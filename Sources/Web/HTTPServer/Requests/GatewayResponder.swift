@@ -43,7 +43,7 @@ package struct GatewayResponder: Sendable {
     package func respond(to request: Request, on connection: Connection) async throws -> Response {
         let started = ContinuousClock.now
         let id = RequestID.of(request)
-        let origin = originResolver.origin(request.head, from: NetworkAddress(connection.channel.remoteAddress))
+        let origin = originResolver.origin(request.head, from: IPAddress(connection.channel.remoteAddress))
         connection.note(client: origin.client)
         var context = RequestContext(request, on: connection, origin, readThreads: readThreads)
         let match = routes.match(request.method, context.path)

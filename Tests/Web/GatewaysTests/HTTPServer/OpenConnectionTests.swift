@@ -1,6 +1,7 @@
 import NIOCore
 import NIOEmbedded
 import Testing
+import WebBasics
 
 @testable import HTTPServer
 
@@ -82,7 +83,7 @@ struct OpenConnectionTests {
             try connection(of: "10.0.0.1", among: connections, .awaited(since: Self.second(0)))
         }
         #expect(proxied.allSatisfy(isOpen))
-        let client = NetworkAddress("192.0.2.1")
+        let client = IPAddress("192.0.2.1")
         for one in proxied.prefix(3) { connections.note(one, bears: client) }
         #expect(proxied.prefix(3).count(where: isOpen) == 2, "its client sends three requests at once, and slowly")
         let busy = proxied.prefix(3).filter(isOpen)
@@ -95,7 +96,7 @@ struct OpenConnectionTests {
     func endedDuringRequest() throws {
         let connections = OpenConnections(limit: 100, proxies: try TrustedProxies("10.0.0.1"))
         let proxied = try connection(of: "10.0.0.1", among: connections, .served)
-        connections.note(proxied, bears: NetworkAddress("192.0.2.1"))
+        connections.note(proxied, bears: IPAddress("192.0.2.1"))
         #expect(connections.connection(of: proxied.channel) != nil)
         connections.remove(proxied)
         connections.note(proxied, bears: nil)

@@ -6,7 +6,7 @@ import WebBasics
 
 @Suite("Where requests come from")
 struct RequestOriginTests {
-    private func address(_ text: String) throws -> NetworkAddress { try #require(NetworkAddress(text)) }
+    private func address(_ text: String) throws -> IPAddress { try #require(IPAddress(text)) }
 
     private func request(_ host: String?, _ fields: HTTPFields = [:]) -> HTTPRequest {
         HTTPRequest(method: .get, scheme: "http", authority: host, path: "/", headerFields: fields)
@@ -20,9 +20,9 @@ struct RequestOriginTests {
         #expect(try address("2001:db8::1").description == "2001:db8::1")
         for text in ["127.0.0.1", "127.9.9.9", "::1"] { #expect(try address(text).isLoopback) }
         for text in ["128.0.0.1", "::2", "::"] { #expect(try !address(text).isLoopback) }
-        for text in ["", "localhost", "1.2.3", "1.2.3.4.5", "::1%lo", "[::1]"] { #expect(NetworkAddress(text) == nil) }
+        for text in ["", "localhost", "1.2.3", "1.2.3.4.5", "::1%lo", "[::1]"] { #expect(IPAddress(text) == nil) }
         // Async functions can damage values with a larger alignment (Swift 6.3).
-        #expect(MemoryLayout<NetworkAddress>.alignment == 8)
+        #expect(MemoryLayout<IPAddress>.alignment == 8)
     }
 
     @Test("networks hold what begins like them")

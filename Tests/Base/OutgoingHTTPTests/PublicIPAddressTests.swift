@@ -1,8 +1,9 @@
 @testable import OutgoingHTTP
 import Testing
+import WebBasics
 
 @Suite("Where an address leads")
-struct InternetAddressTests {
+struct PublicIPAddressTests {
     /// IANA's registries of special-purpose addresses (2025-10), with what they say of "globally reachable". Both ends of each block are
     /// looked at.
     private static let registries: [(first: String, last: String, isReachable: Bool)] = [
@@ -35,13 +36,13 @@ struct InternetAddressTests {
     func special() throws {
         for (first, last, isReachable) in Self.registries {
             for text in [first, last] {
-                let address = try #require(InternetAddress(text))
+                let address = try #require(IPAddress(text))
                 #expect(address.isPublic == isReachable, "\(text)")
-                #expect(InternetAddress(address.description) == address)
+                #expect(IPAddress(address.description) == address)
             }
         }
         // Async functions can damage values with a larger alignment (Swift 6.3).
-        #expect(MemoryLayout<InternetAddress>.alignment == 8)
+        #expect(MemoryLayout<IPAddress>.alignment == 8)
     }
 
     @Test("is public beside those blocks")
@@ -51,7 +52,7 @@ struct InternetAddressTests {
             "169.253.255.255", "172.15.255.255", "172.32.0.0", "192.0.1.0", "198.17.255.255", "198.20.0.0",
             "223.255.255.255", "2001:200::", "2001:4860:4860::8888", "2003::", "2a00:1450::1", "2606:4700::1111",
         ] {
-            #expect(try #require(InternetAddress(text)).isPublic, "\(text)")
+            #expect(try #require(IPAddress(text)).isPublic, "\(text)")
         }
     }
 
@@ -61,14 +62,14 @@ struct InternetAddressTests {
             for (inner, isPublic) in [
                 ("8.8.8.8", true), ("127.0.0.1", false), ("169.254.169.254", false), ("10.1.2.3", false),
             ] {
-                #expect(try #require(InternetAddress(prefix + inner)).isPublic == isPublic, "\(prefix)\(inner)")
+                #expect(try #require(IPAddress(prefix + inner)).isPublic == isPublic, "\(prefix)\(inner)")
             }
         }
     }
 
     @Test("a name is refused if one of its addresses is not public, and unknown without any")
     func names() throws {
-        let (inside, outside) = (try #require(InternetAddress("10.0.0.1")), try #require(InternetAddress("1.1.1.1")))
+        let (inside, outside) = (try #require(IPAddress("10.0.0.1")), try #require(IPAddress("1.1.1.1")))
         #expect(try OutgoingHTTP.address(among: [outside, outside], of: "a.example") == outside)
         for addresses in [[inside], [outside, inside], [inside, outside]] {
             #expect(throws: OutgoingFailure(.refused, "a.example is not on the public Internet")) {
