@@ -204,7 +204,7 @@ let web = folder(
         module(
             "Gateways",
             [
-                "InputFiles", "Certificates", "Raft", "TupleSpace", "TupleJSON", "ClusterStatus", "Microblog",
+                "WebBasics", "InputFiles", "Certificates", "Raft", "TupleSpace", "TupleJSON", "ClusterStatus", "Microblog",
                 "HTTPServer", "MicroblogHTTP", "TupleAPI", "WebPages", "MastodonAPI", "Blobs", "Pictures",
                 "OutgoingHTTP", "Federation", "FederationHTTP", "Zlib",
                 "LegacyClients", hummingbird, logging, httpTypes,

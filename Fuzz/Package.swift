@@ -124,8 +124,8 @@ let package = Package(
             "OutgoingHTTP", ["WebBasics"],
             sources: ["OutgoingURL.swift", "OutgoingURL+References.swift"]),
         module(
-            "Gateways", ["Federation", "Microblog", "OutgoingHTTP"],
-            sources: ["Previews/HTMLTags.swift", "Previews/PageEncoding.swift", "Previews/PageHead.swift"]),
+            "Gateways", ["WebBasics", "Federation", "Microblog", "OutgoingHTTP"],
+            sources: ["Previews/PageEncoding.swift", "Previews/PageHead.swift"]),
         .target(
             name: "Fuzzing",
             dependencies: [

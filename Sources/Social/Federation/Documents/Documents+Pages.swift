@@ -1,3 +1,5 @@
+import WebBasics
+
 extension Documents {
     /// The address of the document that a page names in its head: `<link rel="alternate" type="application/activity+json" href="…">`. Some servers answer
     /// with a page even if they are asked for a document.
@@ -6,14 +8,14 @@ extension Documents {
     ///   - url: the page's address, after redirects.
     /// - Returns: nil if the page names none.
     package static func address(inPage page: some Collection<UInt8>, at url: String) -> String? {
-        var tags = HTMLTags(String(decoding: page.prefix(FederationLimits.pageBytes), as: UTF8.self))
+        var tags = HTMLTokenizer(Array(page.prefix(FederationLimits.pageBytes)))
         while let part = tags.next() {
             guard case .tag(let tag) = part else { continue }
             // Text that people wrote begins here.
             if tag.name == "body" { return nil }
-            guard tag.name == "link", let type = tag["type"], isWanted(accept: type),
-                tag["rel"]?.lowercased().split(separator: " ").contains("alternate") == true,
-                let address = tag["href"].flatMap({ address(of: $0, at: url) })
+            guard tag.name == "link", let type = tag.text(of: "type"), isWanted(accept: type),
+                tag.text(of: "rel")?.lowercased().split(separator: " ").contains("alternate") == true,
+                let address = tag.text(of: "href").flatMap({ address(of: $0, at: url) })
             else { continue }
             return address
         }

@@ -1,4 +1,5 @@
 import Foundation
+import WebBasics
 
 /// Reads the text of a post that another service stores as HTML. It keeps paragraphs, complete links and the full names of people.
 ///
@@ -14,10 +15,10 @@ package struct HTMLText {
     private var hasItem = false
 
     package static func text(of html: String) -> String {
-        var (reader, tags) = (HTMLText(), HTMLTags(html))
+        var (reader, tags) = (HTMLText(), HTMLTokenizer(Array(html.utf8)))
         while let part = tags.next() {
             switch part {
-            case .text(let words): reader.say(words)
+            case .text(let words): reader.say(String(decoding: words, as: UTF8.self))
             case .tag(let tag): reader.read(tag)
             }
         }
@@ -58,7 +59,7 @@ package struct HTMLText {
 
     // MARK: - Tags
 
-    private mutating func read(_ tag: HTMLTags.Tag) {
+    private mutating func read(_ tag: HTMLTokenizer.Tag) {
         switch tag.name {
         case "br": text.append(UInt8(ascii: "\n"))
         case "tr": if text.last != UInt8(ascii: "\n") { text.append(UInt8(ascii: "\n")) }
@@ -73,12 +74,12 @@ package struct HTMLText {
         case "li":
             isAtItem = !tag.isEnd
             if isAtItem { beginItem() }
-        case "img": say(tag["alt"] ?? "")
+        case "img": say(tag.text(of: "alt") ?? "")
         case "a" where tag.isEnd: endLink()
         case "a":
-            let classes = tag["class"]?.split(separator: " ") ?? []
+            let classes = tag.text(of: "class")?.split(separator: " ") ?? []
             let isMention = classes.contains("mention") && !classes.contains("hashtag")
-            link = (text.count, tag["href"] ?? "", isMention)
+            link = (text.count, tag.text(of: "href") ?? "", isMention)
         default: break
         }
     }
@@ -163,5 +164,12 @@ package struct HTMLText {
             true
         default: false
         }
+    }
+}
+
+extension HTMLTokenizer.Tag {
+    /// The value of an attribute in UTF-8, with its entities decoded.
+    func text(of attribute: String) -> String? {
+        self[attribute].map { HTMLText.unescaped(String(decoding: $0, as: UTF8.self)) }
     }
 }

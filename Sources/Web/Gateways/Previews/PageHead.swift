@@ -2,6 +2,7 @@ import Federation
 import Microblog
 import OutgoingHTTP
 import TupleJSON
+import WebBasics
 
 /// What the head of an HTML page says about the page, for previews: Open Graph (https://ogp.me), the same for Twitter, and the page's title.
 struct PageHead {
@@ -13,8 +14,8 @@ struct PageHead {
         "twitter:title", "twitter:description", "twitter:image", "twitter:image:src", "twitter:image:alt",
         "description", "author", "application-name", "article:published_time",
     ]
-    /// Elements whose text is not HTML.
-    private static let opaque: Set = ["script", "style", "noscript", "template", "textarea", "iframe"]
+    /// Elements whose text is not HTML. The tokenizer skips scripts and styles itself.
+    private static let opaque: Set = ["noscript", "template", "textarea", "iframe"]
 
     private let values: [String: ArraySlice<UInt8>]
     private let encoding: PageEncoding
@@ -23,26 +24,31 @@ struct PageHead {
     ///   - page: the beginning of a page.
     ///   - type: the value of its header `Content-Type`.
     init(_ page: [UInt8], type: String) {
-        var (name, tags) = (PageEncoding.name(in: type), HTMLTags(page))
+        var (name, tags) = (PageEncoding.name(in: type), HTMLTokenizer(page))
         var values: [String: ArraySlice<UInt8>] = [:]
         /// The first value counts, unless it is empty.
         func keep(_ name: String, _ value: ArraySlice<UInt8>?) {
             guard let value, values[name] == nil, value.contains(where: { $0 > 0x20 }) else { return }
             values[name] = value.prefix(Self.valueLimit)
         }
-        reading: while let tag = tags.next() {
+        reading: while let token = tags.next() {
+            guard case .tag(let tag) = token else { continue }
+            if tag.isEnd {
+                if tag.name == "head" { break }
+                continue
+            }
             switch tag.name {
-            case "html": keep("language", tag.attributes["lang"])
+            case "html": keep("language", tag["lang"])
             case "title": keep("title", tags.text(of: "title"))
-            case "link" where Self.ascii(tag.attributes["rel"]) == "canonical":
-                keep("canonical", tag.attributes["href"])
+            case "link" where Self.ascii(tag["rel"]) == "canonical":
+                keep("canonical", tag["href"])
             case "meta":
                 name = name ?? Self.encoding(in: tag)
-                for key in ["property", "name"].map({ Self.ascii(tag.attributes[$0]) }) where Self.wanted.contains(key)
+                for key in ["property", "name"].map({ Self.ascii(tag[$0]) }) where Self.wanted.contains(key)
                 {
-                    keep(key, tag.attributes["content"])
+                    keep(key, tag["content"])
                 }
-            case "body", "/head": break reading
+            case "body": break reading
             case let element where Self.opaque.contains(element): _ = tags.text(of: element)
             default: continue
             }
@@ -51,10 +57,10 @@ struct PageHead {
     }
 
     /// The encoding that a `meta` element names.
-    private static func encoding(in tag: HTMLTags.Tag) -> String? {
-        if let name = tag.attributes["charset"] { return ascii(name) }
-        guard ascii(tag.attributes["http-equiv"]) == "content-type" else { return nil }
-        return PageEncoding.name(in: ascii(tag.attributes["content"]))
+    private static func encoding(in tag: HTMLTokenizer.Tag) -> String? {
+        if let name = tag["charset"] { return ascii(name) }
+        guard ascii(tag["http-equiv"]) == "content-type" else { return nil }
+        return PageEncoding.name(in: ascii(tag["content"]))
     }
 
     private static func ascii(_ bytes: ArraySlice<UInt8>?) -> String {

@@ -1,5 +1,6 @@
 import Microblog
 import OutgoingHTTP
+import WebBasics
 
 @testable import Gateways
 
@@ -8,7 +9,7 @@ extension FuzzTarget {
         FuzzTarget(
             "page-head",
             decoders: [
-                "Gateways.PageHead.init(_:type:)", "Gateways.HTMLTags.init(_:)", "Gateways.PageEncoding.text(_:)",
+                "Gateways.PageHead.init(_:type:)", "WebBasics.HTMLTokenizer.next()", "Gateways.PageEncoding.text(_:)",
             ],
             factor: 1_024, base: 1 << 20, seeds: pageSeeds, check: checkPage)
     ]
