@@ -202,11 +202,14 @@ let web = folder(
                 nioCore, nioPosix,
             ]),
         module(
+            "LinkPreviews",
+            ["WebBasics", "Zlib", "OutgoingHTTP", "TupleSpace", "TupleJSON", "Federation", "Microblog", logging]),
+        module(
             "Gateways",
             [
-                "WebBasics", "InputFiles", "Certificates", "Raft", "TupleSpace", "TupleJSON", "ClusterStatus", "Microblog",
+                "InputFiles", "Certificates", "Raft", "TupleSpace", "TupleJSON", "ClusterStatus", "Microblog",
                 "HTTPServer", "MicroblogHTTP", "TupleAPI", "WebPages", "MastodonAPI", "Blobs", "Pictures",
-                "OutgoingHTTP", "Federation", "FederationHTTP", "Zlib",
+                "OutgoingHTTP", "FederationHTTP", "LinkPreviews",
                 "LegacyClients", hummingbird, logging, httpTypes,
             ]),
     ])
@@ -340,7 +343,7 @@ let webTests = folder(
         tests(
             "GatewaysTests",
             [
-                "WebBasics", "TestReceiver", "ByteCoding", "Certificates", "OutgoingHTTP", "Federation", "FederationHTTP",
+                "LinkPreviews", "WebBasics", "TestReceiver", "ByteCoding", "Certificates", "OutgoingHTTP", "Federation", "FederationHTTP",
                 "MastodonAPI", "Blobs", "Pictures",
                 "HTTPServer", "MicroblogHTTP", "Localization", "TupleAPI", "WebPages", "LegacyClients", "Gateways",
                 "Microblog",
@@ -363,7 +366,7 @@ let verificationTests = folder(
                 "WebBasics", "ByteCoding", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica",
                 "Simulation", "StarlingClient", "Certificates", "PeerTransport", "Cluster", "TupleJSON", "Federation",
                 "Microblog",
-                "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "Gateways",
+                "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "LinkPreviews",
                 nioCore,
             ]),
     ])

@@ -124,14 +124,14 @@ let package = Package(
             "OutgoingHTTP", ["WebBasics"],
             sources: ["OutgoingURL.swift", "OutgoingURL+References.swift"]),
         module(
-            "Gateways", ["WebBasics", "Federation", "Microblog", "OutgoingHTTP"],
-            sources: ["Previews/PageEncoding.swift", "Previews/PageHead.swift"]),
+            "LinkPreviews", ["WebBasics", "TupleJSON", "Federation", "Microblog", "OutgoingHTTP"],
+            sources: ["PageEncoding.swift", "PageHead.swift"]),
         .target(
             name: "Fuzzing",
             dependencies: [
                 "ByteCoding", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica",
                 "Simulation", "StarlingClient", "Certificates", "PeerTransport", "Cluster", "TupleJSON", "Federation",
-                "Microblog", "WebBasics", "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "Gateways",
+                "Microblog", "WebBasics", "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "LinkPreviews",
                 .product(name: "NIOCore", package: "swift-nio"),
             ],
             path: "Fuzzing", swiftSettings: settings),

@@ -4,6 +4,7 @@ import HTTPServer
 import MicroblogHTTP
 import HTTPTypes
 import LegacyClients
+import LinkPreviews
 import Logging
 import MastodonAPI
 import Microblog
@@ -103,7 +104,7 @@ package struct GatewayServer: Sendable {
             place: { await cluster.snapshot().place(for: $0) })
         previews = PreviewFetcher(
             microblog: microblog,
-            pages: LinkedPages(hosts: configuration.previewHosts, address: configuration.publicAddress),
+            pages: LinkedPages(hosts: configuration.previewHosts, address: configuration.publicAddress?.description),
             turn: configuration.previewTurn, logger: logger, place: { await cluster.snapshot().place(for: $0) })
         let limits = RequestLimits(isOn: configuration.limitsRequests)
         let federationPlace = { @Sendable [address = configuration.publicAddress?.description] in

@@ -2,14 +2,14 @@ import Microblog
 import OutgoingHTTP
 import WebBasics
 
-@testable import Gateways
+@testable import LinkPreviews
 
 extension FuzzTarget {
     static let pages = [
         FuzzTarget(
             "page-head",
             decoders: [
-                "Gateways.PageHead.init(_:type:)", "WebBasics.HTMLTokenizer.next()", "Gateways.PageEncoding.text(_:)",
+                "LinkPreviews.PageHead.init(_:type:)", "WebBasics.HTMLTokenizer.next()", "LinkPreviews.PageEncoding.text(_:)",
             ],
             factor: 1_024, base: 1 << 20, seeds: pageSeeds, check: checkPage)
     ]

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Gateways
+@testable import LinkPreviews
 
 @Suite("Sites that do not answer")
 struct OutsideReachTests {

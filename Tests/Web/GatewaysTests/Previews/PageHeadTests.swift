@@ -3,7 +3,7 @@ import Microblog
 import OutgoingHTTP
 import Testing
 
-@testable import Gateways
+@testable import LinkPreviews
 
 @Suite("The heads of pages")
 struct PageHeadTests {

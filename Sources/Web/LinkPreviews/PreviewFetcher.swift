@@ -8,7 +8,7 @@ import TupleSpace
 ///
 /// Every server sees each post. The first one fetches the page at once. The others look some seconds later whether that has happened, and take over
 /// if not: see `Claim`. So other sites get one request, however many servers and readers there are.
-final class PreviewFetcher: Sendable {
+package final class PreviewFetcher: Sendable {
     /// The lease of a claim. The server extends it while it works, because a picture may wait for its turn.
     private static let lease = Duration.seconds(60)
     /// How often one server asks a site that does not answer.
@@ -25,7 +25,7 @@ final class PreviewFetcher: Sendable {
     private let reach = Mutex(OutsideReach())
 
     /// - turn: the time between the looks of two servers.
-    init(
+    package init(
         microblog: Microblog, pages: LinkedPages, turn: Duration, logger: Logger,
         place: @escaping @Sendable (UInt64) async -> Int
     ) {
@@ -34,7 +34,7 @@ final class PreviewFetcher: Sendable {
     }
 
     /// Runs until the task is cancelled.
-    func run() async {
+    package func run() async {
         #if TLS
         await withDiscardingTaskGroup { group in
             func look(at post: TupleID) {

@@ -1,10 +1,9 @@
-import HTTPServer
 import OutgoingHTTP
 import Zlib
 
 /// Reads pages to which strangers link, and the pictures that these pages name. Time, bytes and redirects are limited, and only public addresses can
 /// be reached: see `OutgoingHTTP`.
-struct LinkedPages: Sendable {
+package struct LinkedPages: Sendable {
     enum Answer {
         /// The beginning of an HTML page, the address to which the link led, and the header `Content-Type`.
         case page([UInt8], OutgoingURL, type: String)
@@ -27,7 +26,7 @@ struct LinkedPages: Sendable {
     /// - Parameters:
     ///   - hosts: sites in private networks, for tests.
     ///   - address: the site's public address, so that other sites know who asks.
-    init(hosts: [OutgoingHost], address: PublicAddress?) {
+    package init(hosts: [OutgoingHost], address: String?) {
         let agent = "Starling (link preview\(address.map { "; +\($0)/about" } ?? ""))"
         var limits = OutgoingHTTP.Limits()
         (limits.replyBytes, limits.cutsReplies) = (Self.pageBytes, true)
