@@ -69,6 +69,7 @@ let base = folder(
         module("ByteCoding", ["CChecksum"]),
         module("InputFiles", []),
         module("Localization", []),
+        module("Timeouts", []),
         module("WebBasics", ["ByteCoding"]),
         module("Sodium", ["CSodium"]),
         module("ZeroMQ", ["WebBasics", "CZeroMQ"]),
@@ -96,7 +97,7 @@ let engine = folder(
         module("Blobs", ["ByteCoding", "Sodium", "Raft", "WriteAheadLog", deque]),
         module("Queues", ["WebBasics", "TupleSpace"]),
         module(
-            "StarlingClient", ["ByteCoding", "InputFiles", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues"]),
+            "StarlingClient", ["Timeouts", "ByteCoding", "InputFiles", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues"]),
         module("ClusterStatus", ["ByteCoding", "ZeroMQ", "Raft", "TupleSpace"]),
         module(
             "PeerTransport",
@@ -113,7 +114,7 @@ let engine = folder(
         module(
             "Cluster",
             [
-                "WebBasics", "CProcessID", "ByteCoding", "InputFiles", "Sodium", "ZeroMQ", "Certificates", "Raft", "TupleSpace",
+                "Timeouts", "WebBasics", "CProcessID", "ByteCoding", "InputFiles", "Sodium", "ZeroMQ", "Certificates", "Raft", "TupleSpace",
                 "WriteAheadLog", "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport", "Blobs",
             ]),
         module("ObjectStorage", ["WebBasics", "InputFiles", "Sodium", "WriteAheadLog", "Blobs", "OutgoingHTTP"]),
@@ -131,7 +132,7 @@ let social = folder(
         module(
             "Microblog",
             [
-                "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Sodium", "Blobs", "Pictures",
+                "Timeouts", "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Sodium", "Blobs", "Pictures",
                 "TupleSpace", "TupleJSON", "Federation", heap,
             ]),
         module(
@@ -191,14 +192,14 @@ let web = folder(
         module(
             "FederationHTTP",
             [
-                "WebBasics", "CVersion", "InputFiles", "Localization", "Sodium", "TupleSpace", "TupleJSON", "Pictures",
+                "Timeouts", "WebBasics", "CVersion", "InputFiles", "Localization", "Sodium", "TupleSpace", "TupleJSON", "Pictures",
                 "OutgoingHTTP",
                 "Federation", "Microblog", "HTTPServer", "MicroblogHTTP", hummingbird, logging, httpTypes, nioCore,
             ]),
         module(
             "LegacyClients",
             [
-                "Localization", "TupleSpace", "TupleJSON", "Microblog", "HTTPServer", hummingbird, logging, httpTypes,
+                "Timeouts", "Localization", "TupleSpace", "TupleJSON", "Microblog", "HTTPServer", hummingbird, logging, httpTypes,
                 nioCore, nioPosix,
             ]),
         module(
@@ -267,6 +268,7 @@ let baseTests = folder(
     "Tests/Base",
     [
         tests("InputFilesTests", ["InputFiles"]),
+        tests("TimeoutsTests", ["Timeouts"]),
         tests("WebBasicsTests", ["WebBasics"]),
         tests("SodiumTests", ["Sodium"]),
         tests("ZeroMQTests", ["ZeroMQ"]),
@@ -343,7 +345,7 @@ let webTests = folder(
         tests(
             "GatewaysTests",
             [
-                "LinkPreviews", "WebBasics", "TestReceiver", "ByteCoding", "Certificates", "OutgoingHTTP", "Federation", "FederationHTTP",
+                "Timeouts", "LinkPreviews", "WebBasics", "TestReceiver", "ByteCoding", "Certificates", "OutgoingHTTP", "Federation", "FederationHTTP",
                 "MastodonAPI", "Blobs", "Pictures",
                 "HTTPServer", "MicroblogHTTP", "Localization", "TupleAPI", "WebPages", "LegacyClients", "Gateways",
                 "Microblog",

@@ -63,6 +63,7 @@ let package = Package(
         module("ByteCoding", ["CChecksum"]),
         module("InputFiles", []),
         module("Localization", []),
+        module("Timeouts", []),
         module("WebBasics", ["ByteCoding"]),
         module("Sodium", ["CSodium"]),
         module("Zlib", ["CZlib"]),
@@ -88,7 +89,7 @@ let package = Package(
             ["ByteCoding", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "ReferenceModel", deque]),
         module("Queues", ["WebBasics", "TupleSpace"]),
         module(
-            "StarlingClient", ["ByteCoding", "InputFiles", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues"]),
+            "StarlingClient", ["Timeouts", "ByteCoding", "InputFiles", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues"]),
         module("ClusterStatus", ["ByteCoding", "ZeroMQ", "Raft", "TupleSpace"]),
         module(
             "PeerTransport",
@@ -106,7 +107,7 @@ let package = Package(
         module(
             "Cluster",
             [
-                "WebBasics", "ByteCoding", "InputFiles", "Sodium", "ZeroMQ", "Certificates", "Raft", "TupleSpace", "WriteAheadLog",
+                "Timeouts", "WebBasics", "ByteCoding", "InputFiles", "Sodium", "ZeroMQ", "Certificates", "Raft", "TupleSpace", "WriteAheadLog",
                 "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport", "Blobs",
             ]),
         module("TupleJSON", ["ByteCoding", "TupleSpace"]),
@@ -116,7 +117,7 @@ let package = Package(
         module(
             "Microblog",
             [
-                "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Sodium", "Blobs", "Pictures",
+                "Timeouts", "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Sodium", "Blobs", "Pictures",
                 "TupleSpace", "TupleJSON", "Federation", heap,
             ]),
         module("LegacyClients", ["TupleSpace"], sources: ["XMLRPC"]),

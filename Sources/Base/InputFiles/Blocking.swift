@@ -17,26 +17,3 @@ public func blocking<Success: Sendable, Problem: Error>(
     }
     return try result.get()
 }
-
-/// Waits for work that may never end, for example on a network disk that hangs. The work itself goes on, also if the caller is cancelled.
-/// - Returns: nil if there is no result in time.
-public func result<Value: Sendable>(
-    within limit: Duration, of work: @escaping @Sendable () async throws -> Value
-) async throws -> Value? {
-    let first: Result<Value, any Error>? = await withCheckedContinuation { continuation in
-        let waiting = Mutex<CheckedContinuation<Result<Value, any Error>?, Never>?>(continuation)
-        let end = { @Sendable (result: Result<Value, any Error>?) in
-            waiting.withLock { $0.take() }?.resume(returning: result)
-        }
-        // These tasks are in no group, because a group would wait for the work to end.
-        let timer = Task {
-            try? await Task.sleep(for: limit)
-            end(nil)
-        }
-        Task {
-            do { end(.success(try await work())) } catch { end(.failure(error)) }
-            timer.cancel()
-        }
-    }
-    return try first?.get()
-}

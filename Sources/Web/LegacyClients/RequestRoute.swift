@@ -3,6 +3,7 @@ import HTTPTypes
 import HummingbirdCore
 import Microblog
 import NIOCore
+import Timeouts
 import TupleJSON
 import TupleSpace
 
@@ -62,16 +63,8 @@ package struct RequestRoute: Sendable {
 
     /// - Throws: `CancellationError` when the time is up.
     private func inTime(_ body: @escaping @Sendable () async throws -> JSON) async throws -> Response {
-        try await withThrowingTaskGroup(of: JSON?.self) { group in
-            group.addTask { try await body() }
-            group.addTask {
-                try await Task.sleep(for: timeout)
-                return nil
-            }
-            defer { group.cancelAll() }
-            guard let json = try await group.next() ?? nil else { throw CancellationError() }
-            return .json(json)
-        }
+        guard let json = try await withTimeout(timeout, body) else { throw CancellationError() }
+        return .json(json)
     }
 
     // MARK: Requests

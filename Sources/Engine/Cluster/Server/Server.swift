@@ -6,6 +6,7 @@ import Glibc
 import PeerTransport
 import Raft
 import Replica
+import Timeouts
 import TupleSpace
 import WriteAheadLog
 import ZeroMQ
@@ -292,15 +293,7 @@ public final class Server: Sendable {
                     continuation.finish()
                 })
         }
-        return await withTaskGroup(of: Answer?.self) { group in
-            group.addTask { await answers.first { _ in true } }
-            group.addTask {
-                try? await Task.sleep(for: .milliseconds(milliseconds))
-                return nil
-            }
-            defer { group.cancelAll() }
-            return await group.next() ?? nil
-        }
+        return await withTimeout(.milliseconds(milliseconds)) { await answers.first { _ in true } } ?? nil
     }
 
     /// Takes a snapshot now, in addition to the regular ones.

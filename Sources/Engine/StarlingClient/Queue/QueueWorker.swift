@@ -1,5 +1,6 @@
 import Queues
 import Synchronization
+import Timeouts
 import TupleSpace
 
 #if canImport(Glibc)
@@ -239,20 +240,9 @@ public final class QueueWorker: Sendable {
         of running: Task<String, any Error>, within limit: Duration?
     ) async -> Result<String, any Error>? {
         guard let limit else { return await running.result }
-        // A task group would wait for a function that ignores its cancellation. So take whatever comes first from a stream.
-        let (results, first) = AsyncStream.makeStream(of: Result<String, any Error>?.self)
-        let waiting = Task { first.yield(await running.result) }
-        let timer = Task {
-            try await Task.sleep(for: limit)
-            running.cancel()
-            first.yield(nil)
-        }
-        defer {
-            waiting.cancel()
-            timer.cancel()
-        }
-        for await result in results { return result }
-        return nil
+        let result = await running.result(within: limit)
+        if result == nil { running.cancel() }
+        return result
     }
 }
 

@@ -1,6 +1,6 @@
-import InputFiles
 import Localization
 import Synchronization
+import Timeouts
 import TupleSpace
 
 /// Makes backups of the site: every night, or when an admin wants one. The backups may be on a network disk that hangs, so nothing else waits for it.
@@ -67,17 +67,20 @@ package final class BackupService: BlogService {
             return (true, state.lastBackup)
         }
         guard let store, isFirst else { return }
-        _ = try? await result(within: timeout) { [self] in
+        let copy = Task { [self] in
             defer { state.withLock { $0.copies -= 1 } }
             try await store.copyLatestState(beside: last)
         }
+        // A server that stops calls this from a cancelled task, and must still wait for the copy.
+        _ = await Task { [timeout] in await copy.result(within: timeout) }.value
     }
 
     /// The backups in this server's place, the oldest first.
     /// - Throws: also if the place does not answer.
     package func saved() async throws -> [SavedBackup] {
         guard let store else { return [] }
-        guard let backups = try await result(within: timeout, of: { try await store.backups() }) else {
+        let listing = Task { try await store.backups() }
+        guard let backups = try await listing.value(within: timeout) else {
             throw BlogError(.outOfOrder, "\(store.place) does not answer")
         }
         return backups

@@ -1,5 +1,5 @@
-import InputFiles
 import Synchronization
+import Timeouts
 import TupleSpace
 
 /// Keeps the record of the last backup true, and says when this server should replace a backup that is gone.
@@ -33,10 +33,11 @@ final class BackupWatch: Sendable {
             return !state.isLooking
         }
         guard isFirst else { return }
-        _ = try? await result(within: timeout) { [self] in
+        let search = Task { [self] in
             defer { state.withLock { $0.isLooking = false } }
             try await correctRecord()
         }
+        _ = await search.result(within: timeout)
     }
 
     private func correctRecord() async throws {

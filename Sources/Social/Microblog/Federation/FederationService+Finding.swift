@@ -1,6 +1,7 @@
 import Federation
 import Localization
 import Synchronization
+import Timeouts
 import TupleSpace
 
 /// Contacts other servers for people here. `FederationHTTP` provides this.
@@ -68,7 +69,8 @@ extension FederationService {
             throw BlogError(
                 .tooMany, "You can search other servers \(Self.searches) times in five minutes. Try again later.")
         }
-        switch await result(within: Self.timeout, of: { await finder.find(address) }) ?? .silence {
+        let search = Task { await finder.find(address) }
+        switch await search.value(within: Self.timeout) ?? .silence {
         case .nothing: throw Self.nothing(at: address)
         case .silence: throw BlogError(.outOfOrder, "\(host) does not answer. Check the name, or try again later.")
         case let found: return found
@@ -130,21 +132,6 @@ extension FederationService {
             }
             return isNew
         }
-        if isNew { _ = await result(within: Self.shortTimeout) { await body(finder) } }
-    }
-
-    /// The result of some work, or nil if that takes longer. The work goes on.
-    private func result<Result: Sendable>(
-        within limit: Duration, of work: @escaping @Sendable () async -> Result
-    ) async -> Result? {
-        let (results, continuation) = AsyncStream.makeStream(of: Result?.self)
-        Task { continuation.yield(await work()) }
-        let alarm = Task {
-            try? await Task.sleep(for: limit)
-            continuation.yield(nil)
-        }
-        defer { alarm.cancel() }
-        for await result in results { return result }
-        return nil
+        if isNew { await Task { await body(finder) }.value(within: Self.shortTimeout) }
     }
 }

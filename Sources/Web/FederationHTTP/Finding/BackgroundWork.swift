@@ -50,22 +50,3 @@ final class BackgroundWork: Sendable {
         }
     }
 }
-
-extension Task where Failure == Never {
-    /// Waits for the task, and lets it go on if it takes longer.
-    /// - patience: nil to wait until the task ends.
-    /// - Returns: nil if there is no result in time, or if the caller was cancelled.
-    func value(within timeout: Duration? = nil) async -> Success? {
-        let (results, source) = AsyncStream.makeStream(of: Success.self)
-        Task<Void, Never> {
-            source.yield(await value)
-            source.finish()
-        }
-        let alarm = timeout.map { timeout in
-            Task<Void, Never> { if (try? await Task<Never, Never>.sleep(for: timeout)) != nil { source.finish() } }
-        }
-        defer { alarm?.cancel() }
-        for await result in results { return result }
-        return nil
-    }
-}

@@ -3,6 +3,7 @@ import HTTPServer
 import Microblog
 import OutgoingHTTP
 import Synchronization
+import Timeouts
 import TupleJSON
 import TupleSpace
 import WebBasics
@@ -51,7 +52,7 @@ final class FederationClient: Sendable {
         }
         guard let task else { return known ?? .silence }
         defer { leave(fetch, number) }
-        return await task.value() ?? .silence
+        return await task.value(within: nil) ?? .silence
     }
 
     /// Ends a fetch for which nobody waits any more.

@@ -91,7 +91,7 @@ extension FederationHTTP {
     private func check(_ reception: InboxRequest, _ step: InboxRequest.Step, at site: SiteAddress) async
         -> InboxRequest.Step
     {
-        await withDeadline(Self.longestCheck) { [self] in
+        await withTimeout(Self.longestCheck) { [self] in
             var (reception, step) = (reception, step)
             while case .fetch(let fetch) = step {
                 step = reception.resume(await client.get(fetch, at: site), microblog.federation)
@@ -175,21 +175,5 @@ extension SignedRequest {
         self.init(
             head.method.rawValue, head.path ?? "/",
             headers: headers + head.headerFields.map { ($0.name.rawName, $0.value) }, body: body)
-    }
-}
-
-/// Runs work that ends soon after its task is cancelled.
-/// - Returns: nil if the work did not end in time.
-func withDeadline<Result: Sendable>(
-    _ timeout: Duration, _ work: @escaping @Sendable () async -> Result
-) async -> Result? {
-    await withTaskGroup(of: Result?.self) { group in
-        group.addTask { await work() }
-        group.addTask {
-            try? await Task.sleep(for: timeout)
-            return nil
-        }
-        defer { group.cancelAll() }
-        return await group.next() ?? nil
     }
 }

@@ -44,7 +44,7 @@ struct FindingTests {
         }
         #expect(await task.value(within: .milliseconds(1)) == nil)
         source.finish()
-        #expect(await task.value() == 7)
+        #expect(await task.value(within: nil) == 7)
     }
 
     private static let everybody: JSON = ["https://www.w3.org/ns/activitystreams#Public"]
