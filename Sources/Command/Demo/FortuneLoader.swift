@@ -148,16 +148,13 @@ struct FortuneLoader: Sendable {
     private func presentMessages(_ topic: Topic) async throws -> [[UInt8]: Int] {
         let template = Template([.literal(.string(Self.user)), .literal(.string(topic.name)), .type(.string)])
         var present: [[UInt8]: Int] = [:]
-        var page = Page(limit: Limits.pageTuples)
-        while true {
-            let (tuples, next, _) = try await store.readAll(
-                template, from: BlogSpaces.posts, page: page, consistency: .linearizable)
+        var pages = PageReader(template, from: BlogSpaces.posts, of: store)
+        while let tuples = try await pages.next() {
             for post in tuples.compactMap(Post.init) {
                 present[Array(PostRules.plain(message: post.message).utf8), default: 0] += 1
             }
-            guard let next else { return present }
-            page = page.behind(next)
         }
+        return present
     }
 }
 

@@ -151,12 +151,7 @@ struct HistoryImport {
 extension TupleStore {
     /// Every tuple that matches, the oldest first.
     func forEach(_ template: Template, in space: String, _ body: (StoredTuple) -> Void) async throws(Failure) {
-        var page = Page(limit: Limits.pageTuples, order: .oldest)
-        while true {
-            let result = try await readAll(template, from: space, page: page)
-            for stored in result.tuples { body(stored) }
-            guard let next = result.next else { return }
-            page.after = next
-        }
+        var pages = PageReader(template, from: space, of: self)
+        while let tuples = try await pages.next() { tuples.forEach(body) }
     }
 }

@@ -78,7 +78,7 @@ extension QueueActions {
     public func hiddenJobs() async throws(Failure) -> [ListedJob] {
         var said: [Int64: (worker: String, progress: String)] = [:]
         let template = Template([.type(.int), .type(.string), .type(.string), .type(.string)])
-        for one in try await store.everything(template, in: spaces.running) {
+        for one in try await store.readAllPages(template, from: spaces.running) {
             guard case .int(let id) = one.tuple.fields[0], case .string(let worker) = one.tuple.fields[1],
                 case .string(let progress) = one.tuple.fields[3]
             else { continue }
@@ -101,7 +101,7 @@ extension QueueActions {
 
     /// The jobs that were given up, the oldest first.
     public func failed() async throws(Failure) -> [FailedJob] {
-        try await store.everything(Self.given, in: spaces.failed).compactMap { FailedJob($0) }
+        try await store.readAllPages(Self.given, from: spaces.failed).compactMap { FailedJob($0) }
     }
 
     private static var given: Template { Template([.type(.string), .type(.string), .type(.string)]) }

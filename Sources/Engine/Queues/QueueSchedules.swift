@@ -78,7 +78,7 @@ package struct QueueSchedules: Sendable {
     }
 
     package func all() async throws(Failure) -> [(id: TupleID, schedule: QueueSchedule)] {
-        try await store.everything(template(.any), in: spaces.control).compactMap { stored in
+        try await store.readAllPages(template(.any), from: spaces.control).compactMap { stored in
             QueueSchedule(stored.tuple).map { (stored.id, $0) }
         }
     }

@@ -21,20 +21,6 @@ public struct QueueSpaces: Hashable, Sendable {
     package static let suffix = " jobs"
 }
 
-extension TupleStore {
-    /// All matching tuples of a space, the oldest first.
-    func everything(_ template: Template, in space: String) async throws(Failure) -> [StoredTuple] {
-        var found: [StoredTuple] = []
-        var page: Page? = Page(limit: Limits.pageTuples)
-        while let wanted = page {
-            let (tuples, next, _) = try await readAll(template, from: space, page: wanted)
-            found += tuples
-            page = next.map(wanted.behind)
-        }
-        return found
-    }
-}
-
 /// How long the tuples of a queue are kept.
 package enum QueueTimes {
     package static let results = Timeout.milliseconds(7 * 86_400_000)

@@ -39,11 +39,9 @@ extension TupleStore {
     func allTuples(_ template: Template, in space: String) async throws -> [Tuple] {
         var tuples: [Tuple] = []
         var bytes = 0
-        var page = Page(limit: Limits.pageTuples, order: .oldest)
-        var consistency = Consistency.linearizable
-        while true {
-            let result = try await readAll(template, from: space, page: page, consistency: consistency)
-            for stored in result.tuples {
+        var pages = PageReader(template, from: space, of: self)
+        while let page = try await pages.next() {
+            for stored in page {
                 bytes += XMLRPCTuples.size(stored.tuple)
                 tuples.append(stored.tuple)
             }
@@ -51,9 +49,8 @@ extension TupleStore {
                 throw XMLRPCTuples.ConversionError(
                     description: "more than \(GatewayLimits.readAllBytes) bytes match: ask with a narrower template")
             }
-            guard let next = result.next else { return tuples }
-            page.after = next
-            consistency = .sequential(result.position)
+            if let position = pages.position { pages.consistency = .sequential(position) }
         }
+        return tuples
     }
 }

@@ -43,16 +43,13 @@ extension SharedTupleStore {
         let store = acting(as: credential)
         for count in fields {
             let template = Template(Array(repeating: .any, count: count))
-            var page = Page(limit: Limits.pageTuples)
-            while true {
-                let (tuples, next, _) = try await store.readAll(template, from: space, page: page, consistency: .local)
+            var pages = PageReader(template, from: space, of: store, consistency: .local)
+            while let tuples = try await pages.next() {
                 for stored in tuples {
                     var writer = ByteWriter()
                     stored.tuple.encode(into: &writer)
                     writer.bytes.withUnsafeBytes { visit(stored.id, EncodedFields($0)) }
                 }
-                guard let next else { break }
-                page = page.behind(next)
             }
         }
     }

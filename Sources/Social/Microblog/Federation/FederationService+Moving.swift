@@ -166,14 +166,8 @@ extension FederationService {
 
     /// - kind: `mute` or `block`.
     private func people(who kind: String, _ other: String) async throws(Failure) -> [AccountName] {
-        var (people, page) = (Set<AccountName>(), Page(limit: Limits.pageTuples))
-        while true {
-            let found = try await server.readAll(
-                Template.strings(kind, nil, other), from: BlogSpaces.own, page: page, consistency: .local)
-            people.formUnion(found.tuples.compactMap(\.tuple.fields[1].name))
-            guard let next = found.next else { return people.sorted() }
-            page = page.behind(next)
-        }
+        let found = try await server.readAllPages(.strings(kind, nil, other), from: BlogSpaces.own, consistency: .local)
+        return Set(found.compactMap(\.tuple.fields[1].name)).sorted()
     }
 
     /// The steps that one transaction may have. Each follow takes some of them.

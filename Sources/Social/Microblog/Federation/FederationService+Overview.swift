@@ -74,13 +74,12 @@ extension FederationService {
     private func waitingActs(_ silent: [HostRecord]) async throws -> Int {
         let settled = try await settledRecord()?.act ?? 0
         let sent = silent.map(\.sent).min().map { min($0, settled) } ?? settled
-        var (page, count) = (Page(limit: Limits.pageTuples, after: TupleID(sent)), 0)
-        while count < Self.countedActs {
-            let (tuples, next, _) = try await server.readAll(
-                OutboxEntry.template, from: FederationSpaces.out, page: page, consistency: .local)
+        var pages = PageReader(
+            OutboxEntry.template, from: FederationSpaces.out, of: server,
+            first: Page(limit: Limits.pageTuples, after: TupleID(sent)), consistency: .local)
+        var count = 0
+        while count < Self.countedActs, let tuples = try await pages.next() {
             count += tuples.count { OutboxEntry($0) != nil }
-            guard let next else { break }
-            page = page.behind(next)
         }
         return count
     }

@@ -45,13 +45,12 @@ extension PictureService {
 
     /// The same list, for programs without an index.
     package func countPictures() async throws -> [(name: AccountName, usage: PictureUsage)] {
-        var (usage, page): ([AccountName: PictureUsage], Page?) = ([:], Page(limit: Limits.pageTuples))
-        while let next = page {
-            let found = try await server.readOn(PictureRecord.template, from: BlogSpaces.media, page: next)
-            for record in found.tuples.compactMap({ PictureRecord($0.tuple.fields) }) {
+        var usage: [AccountName: PictureUsage] = [:]
+        var pages = PageReader(PictureRecord.template, from: BlogSpaces.media, of: server)
+        while let tuples = try await pages.next() {
+            for record in tuples.compactMap({ PictureRecord($0.tuple.fields) }) {
                 usage[record.owner, default: PictureUsage()] += record
             }
-            page = found.next.map { Page(limit: Limits.pageTuples, after: $0) }
         }
         return Self.sorted(usage)
     }

@@ -158,16 +158,13 @@ extension PostService {
     }
 
     private func renew(_ template: Template, _ space: String, lease: Timeout) async throws {
-        var page = Page(limit: 100)
-        while true {
-            let (tuples, next, _) = try await server.readAll(template, from: space, page: page)
+        var pages = PageReader(template, from: space, of: server, first: Page(limit: 100))
+        while let tuples = try await pages.next() {
             // Thousands may like a post, and the cluster handles concurrent requests in one batch.
             try await withThrowingTaskGroup(of: Void.self) { group in
                 for tuple in tuples { group.addTask { _ = try await server.renew(tuple.id, in: space, lease: lease) } }
                 try await group.waitForAll()
             }
-            guard let next else { return }
-            page = page.behind(next)
         }
     }
 }

@@ -200,13 +200,12 @@ package final class SearchIndex: Sendable {
         of template: Template, in space: String, after: TupleID?, _ store: any TupleStore,
         _ visit: ([StoredTuple]) async throws -> Void
     ) async throws {
-        var page = Page(limit: Limits.pageTuples, after: after)
+        let first = Page(limit: Limits.pageTuples, after: after)
+        var pages = PageReader(template, from: space, of: store, first: first, consistency: .local)
         while true {
             let began = ContinuousClock.now
-            let (tuples, next, _) = try await store.readAll(template, from: space, page: page, consistency: .local)
-            try await visit(tuples)
-            guard let next else { return }
-            page = page.behind(next)
+            try await visit(try await pages.next() ?? [])
+            guard pages.hasMore else { return }
             // The pause limits this to half of a core, and leaves the disk's caches to others now and then.
             try await Task.sleep(for: ContinuousClock.now - began)
         }
