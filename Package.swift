@@ -72,17 +72,17 @@ let base = folder(
         module("Timeouts", []),
         module("WebBasics", ["ByteCoding"]),
         module("Sodium", ["CSodium"]),
-        module("ZeroMQ", ["WebBasics", "CZeroMQ"]),
+        module("ZeroMQ", ["CZeroMQ", "WebBasics"]),
         module("Zlib", ["CZlib"]),
         module(
             "Certificates",
             [
-                "WebBasics", "InputFiles", "ZeroMQ",
+                "InputFiles", "WebBasics", "ZeroMQ",
                 tls("X509", "swift-certificates"),
                 tls("SwiftASN1", "swift-asn1"),
                 tls("Crypto", "swift-crypto"),
             ]),
-        module("OutgoingHTTP", ["WebBasics", "InputFiles", nioCore, nioHTTP1, nioSSL, httpClient]),
+        module("OutgoingHTTP", ["InputFiles", "WebBasics", nioCore, nioHTTP1, nioSSL, httpClient]),
     ])
 
 let engine = folder(
@@ -97,7 +97,8 @@ let engine = folder(
         module("Blobs", ["ByteCoding", "Sodium", "Raft", "WriteAheadLog", deque]),
         module("Queues", ["WebBasics", "TupleSpace"]),
         module(
-            "StarlingClient", ["Timeouts", "ByteCoding", "InputFiles", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues"]),
+            "StarlingClient",
+            ["ByteCoding", "InputFiles", "Timeouts", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues"]),
         module("ClusterStatus", ["ByteCoding", "ZeroMQ", "Raft", "TupleSpace"]),
         module(
             "PeerTransport",
@@ -114,10 +115,11 @@ let engine = folder(
         module(
             "Cluster",
             [
-                "Timeouts", "WebBasics", "CProcessID", "ByteCoding", "InputFiles", "Sodium", "ZeroMQ", "Certificates", "Raft", "TupleSpace",
+                "CProcessID", "ByteCoding", "InputFiles", "Timeouts", "WebBasics", "Sodium", "ZeroMQ", "Certificates",
+                "Raft", "TupleSpace",
                 "WriteAheadLog", "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport", "Blobs",
             ]),
-        module("ObjectStorage", ["WebBasics", "InputFiles", "Sodium", "WriteAheadLog", "Blobs", "OutgoingHTTP"]),
+        module("ObjectStorage", ["InputFiles", "WebBasics", "Sodium", "WriteAheadLog", "Blobs", "OutgoingHTTP"]),
     ])
 
 let social = folder(
@@ -132,13 +134,15 @@ let social = folder(
         module(
             "Microblog",
             [
-                "Timeouts", "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Sodium", "Blobs", "Pictures",
+                "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Timeouts", "Sodium", "Blobs",
+                "Pictures",
                 "TupleSpace", "TupleJSON", "Federation", heap,
             ]),
         module(
             "AccountArchives",
             [
-                "WebBasics", "InputFiles", "Localization", "Zlib", "Blobs", "Pictures", "TupleSpace", "TupleJSON", "Federation",
+                "InputFiles", "Localization", "WebBasics", "Zlib", "Blobs", "Pictures", "TupleSpace", "TupleJSON",
+                "Federation",
                 "Microblog",
             ]),
     ])
@@ -149,7 +153,8 @@ let web = folder(
         module(
             "HTTPServer",
             [
-                "WebBasics", "WebResources", "ByteCoding", "InputFiles", "Localization", "Sodium", "Zlib", "Certificates",
+                "WebResources", "ByteCoding", "InputFiles", "Localization", "WebBasics", "Sodium", "Zlib",
+                "Certificates",
                 "ClusterStatus", "TupleSpace", "TupleJSON", hummingbird,
                 logging,
                 tls("NIOSSL", "swift-nio-ssl"),
@@ -164,19 +169,22 @@ let web = folder(
         module(
             "MicroblogHTTP",
             [
-                "WebBasics", "InputFiles", "Localization", "Sodium", "Zlib", "ClusterStatus", "TupleSpace", "TupleJSON", "Pictures",
+                "InputFiles", "Localization", "WebBasics", "Sodium", "Zlib", "ClusterStatus", "TupleSpace", "TupleJSON",
+                "Pictures",
                 "Microblog", "HTTPServer", hummingbird, httpTypes, nioCore,
             ]),
         module(
             "TupleAPI",
             [
-                "WebBasics", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace", "TupleJSON", "HTTPServer", hummingbird,
+                "WebBasics", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace", "TupleJSON", "HTTPServer",
+                hummingbird,
                 httpTypes, nioCore,
             ]),
         module(
             "WebPages",
             [
-                "WebBasics", "InputFiles", "Localization", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace", "TupleJSON",
+                "InputFiles", "Localization", "WebBasics", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace",
+                "TupleJSON",
                 "Queues", "Pictures", "Federation", "Microblog", "AccountArchives", "HTTPServer", "MicroblogHTTP",
                 "TupleAPI", hummingbird,
                 httpTypes, nioCore, server("Mustache", "swift-mustache"),
@@ -184,7 +192,8 @@ let web = folder(
         module(
             "MastodonAPI",
             [
-                "WebBasics", "CVersion", "Localization", "Sodium", "TupleSpace", "TupleJSON", "Blobs", "Pictures", "OutgoingHTTP",
+                "CVersion", "Localization", "WebBasics", "Sodium", "TupleSpace", "TupleJSON", "Blobs", "Pictures",
+                "OutgoingHTTP",
                 "WebPush", "Federation",
                 "Microblog",
                 "HTTPServer", "MicroblogHTTP", hummingbird, logging, httpTypes, nioCore,
@@ -192,14 +201,16 @@ let web = folder(
         module(
             "FederationHTTP",
             [
-                "Timeouts", "WebBasics", "CVersion", "InputFiles", "Localization", "Sodium", "TupleSpace", "TupleJSON", "Pictures",
+                "CVersion", "InputFiles", "Localization", "Timeouts", "WebBasics", "Sodium", "TupleSpace", "TupleJSON",
+                "Pictures",
                 "OutgoingHTTP",
                 "Federation", "Microblog", "HTTPServer", "MicroblogHTTP", hummingbird, logging, httpTypes, nioCore,
             ]),
         module(
             "LegacyClients",
             [
-                "Timeouts", "Localization", "TupleSpace", "TupleJSON", "Microblog", "HTTPServer", hummingbird, logging, httpTypes,
+                "Localization", "Timeouts", "TupleSpace", "TupleJSON", "Microblog", "HTTPServer", hummingbird, logging,
+                httpTypes,
                 nioCore, nioPosix,
             ]),
         module(
@@ -229,7 +240,8 @@ let programs: [Target] = [
     program(
         "starling",
         [
-            "WebBasics", "CVersion", "CEditLine", "CMemory", "ByteCoding", "InputFiles", "Localization", "Sodium", "ZeroMQ",
+            "CVersion", "CEditLine", "CMemory", "ByteCoding", "InputFiles", "Localization", "WebBasics", "Sodium",
+            "ZeroMQ",
             "Raft",
             "TupleSpace",
             "ClientProtocol",
@@ -283,7 +295,10 @@ let baseTests = folder(
             ]),
         tests(
             "OutgoingHTTPTests",
-            ["WebBasics", "TestReceiver", "OutgoingHTTP", "ObjectStorage", "WebPush", "Blobs", "Certificates", "ZeroMQ", crypto],
+            [
+                "TestReceiver", "WebBasics", "OutgoingHTTP", "ObjectStorage", "WebPush", "Blobs", "Certificates",
+                "ZeroMQ", crypto,
+            ],
             exclude: ["object_store.py"]),
     ])
 
@@ -331,7 +346,8 @@ let socialTests = folder(
         tests(
             "MicroblogTests",
             [
-                "WebBasics", "Federation", "Microblog", "AccountArchives", "InputFiles", "Localization", "Blobs", "Pictures",
+                "WebBasics", "Federation", "Microblog", "AccountArchives", "InputFiles", "Localization", "Blobs",
+                "Pictures",
                 "TupleJSON", "TupleSpace", "Sodium",
             ]),
         tests(
@@ -345,7 +361,8 @@ let webTests = folder(
         tests(
             "GatewaysTests",
             [
-                "Timeouts", "LinkPreviews", "WebBasics", "TestReceiver", "ByteCoding", "Certificates", "OutgoingHTTP", "Federation", "FederationHTTP",
+                "Timeouts", "LinkPreviews", "TestReceiver", "ByteCoding", "WebBasics", "Certificates", "OutgoingHTTP",
+                "Federation", "FederationHTTP",
                 "MastodonAPI", "Blobs", "Pictures",
                 "HTTPServer", "MicroblogHTTP", "Localization", "TupleAPI", "WebPages", "LegacyClients", "Gateways",
                 "Microblog",
@@ -365,7 +382,7 @@ let verificationTests = folder(
         tests(
             "FuzzingTests",
             [
-                "WebBasics", "ByteCoding", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica",
+                "ByteCoding", "WebBasics", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica",
                 "Simulation", "StarlingClient", "Certificates", "PeerTransport", "Cluster", "TupleJSON", "Federation",
                 "Microblog",
                 "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "LinkPreviews",

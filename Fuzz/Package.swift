@@ -70,12 +70,12 @@ let package = Package(
         module(
             "Certificates",
             [
-                "WebBasics", "InputFiles", "ZeroMQ",
+                "InputFiles", "WebBasics", "ZeroMQ",
                 .product(name: "X509", package: "swift-certificates"),
                 .product(name: "SwiftASN1", package: "swift-asn1"),
                 .product(name: "Crypto", package: "swift-crypto"),
             ]),
-        module("ZeroMQ", ["WebBasics", "CZeroMQ"]),
+        module("ZeroMQ", ["CZeroMQ", "WebBasics"]),
         module("Raft", ["ByteCoding", deque]),
         module("TupleSpace", ["ByteCoding", "CRE2", deque]),
         module("ClientProtocol", ["ByteCoding", "TupleSpace"]),
@@ -89,7 +89,8 @@ let package = Package(
             ["ByteCoding", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica", "ReferenceModel", deque]),
         module("Queues", ["WebBasics", "TupleSpace"]),
         module(
-            "StarlingClient", ["Timeouts", "ByteCoding", "InputFiles", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues"]),
+            "StarlingClient",
+            ["ByteCoding", "InputFiles", "Timeouts", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues"]),
         module("ClusterStatus", ["ByteCoding", "ZeroMQ", "Raft", "TupleSpace"]),
         module(
             "PeerTransport",
@@ -107,7 +108,8 @@ let package = Package(
         module(
             "Cluster",
             [
-                "Timeouts", "WebBasics", "ByteCoding", "InputFiles", "Sodium", "ZeroMQ", "Certificates", "Raft", "TupleSpace", "WriteAheadLog",
+                "ByteCoding", "InputFiles", "Timeouts", "WebBasics", "Sodium", "ZeroMQ", "Certificates", "Raft",
+                "TupleSpace", "WriteAheadLog",
                 "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport", "Blobs",
             ]),
         module("TupleJSON", ["ByteCoding", "TupleSpace"]),
@@ -117,7 +119,8 @@ let package = Package(
         module(
             "Microblog",
             [
-                "Timeouts", "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Sodium", "Blobs", "Pictures",
+                "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Timeouts", "Sodium", "Blobs",
+                "Pictures",
                 "TupleSpace", "TupleJSON", "Federation", heap,
             ]),
         module("LegacyClients", ["TupleSpace"], sources: ["XMLRPC"]),

@@ -82,7 +82,8 @@ package struct HTMLTokenizer {
         let start = rest
         while attribute() != nil {}
         return Tag(
-            name: String(decoding: name, as: UTF8.self).lowercased(), isEnd: isEnd, attributes: start[..<rest.startIndex])
+            name: String(decoding: name, as: UTF8.self).lowercased(), isEnd: isEnd,
+            attributes: start[..<rest.startIndex])
     }
 
     /// - Returns: nil at the tag's `>`, or at the end.

@@ -1,5 +1,4 @@
 import ClusterStatus
-import HTTPServer
 import Raft
 import WebBasics
 

@@ -1,6 +1,5 @@
 import ArgumentParser
 import ClusterStatus
-import HTTPServer
 import Glibc
 import StarlingClient
 import WebBasics

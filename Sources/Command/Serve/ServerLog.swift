@@ -1,5 +1,4 @@
 import Cluster
-import HTTPServer
 import Logging
 import PeerTransport
 import TupleJSON

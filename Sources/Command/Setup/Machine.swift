@@ -39,7 +39,8 @@ enum Machine {
         var found: [LocalNetwork] = []
         for entry in sequence(first: first, next: { $0?.pointee.ifa_next }) {
             guard let entry = entry?.pointee, entry.ifa_flags & UInt32(IFF_UP) != 0,
-                let address = entry.ifa_addr.flatMap({ IPAddress(socketAddress: $0) }), !address.isLoopback, !isLocalToLink(address)
+                let address = entry.ifa_addr.flatMap({ IPAddress(socketAddress: $0) }), !address.isLoopback,
+                !isLocalToLink(address)
             else { continue }
             let mask = entry.ifa_netmask.flatMap { IPAddress(socketAddress: $0) }?.bytes ?? []
             found.append(

@@ -2,7 +2,6 @@ import Cluster
 import ClusterStatus
 import Foundation
 import Glibc
-import HTTPServer
 import Raft
 import StarlingClient
 import WebBasics

@@ -2,7 +2,6 @@ import ArgumentParser
 import Cluster
 import Foundation
 import Glibc
-import HTTPServer
 import WebBasics
 
 struct UpCommand: AsyncParsableCommand {

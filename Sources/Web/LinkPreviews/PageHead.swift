@@ -44,8 +44,7 @@ struct PageHead {
                 keep("canonical", tag["href"])
             case "meta":
                 name = name ?? Self.encoding(in: tag)
-                for key in ["property", "name"].map({ Self.ascii(tag[$0]) }) where Self.wanted.contains(key)
-                {
+                for key in ["property", "name"].map({ Self.ascii(tag[$0]) }) where Self.wanted.contains(key) {
                     keep(key, tag["content"])
                 }
             case "body": break reading

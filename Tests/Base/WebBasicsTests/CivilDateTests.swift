@@ -9,7 +9,8 @@ struct CivilDateTests {
         let wrong = (-25_567...157_419).first { days in
             var (seconds, parts) = (time_t(days * 86_400), tm())
             gmtime_r(&seconds, &parts)
-            let date = CivilDate(year: Int(parts.tm_year) + 1_900, month: Int(parts.tm_mon) + 1, day: Int(parts.tm_mday))
+            let date = CivilDate(
+                year: Int(parts.tm_year) + 1_900, month: Int(parts.tm_mon) + 1, day: Int(parts.tm_mday))
             return CivilDate(daysSince1970: days) != date || date.daysSince1970 != days
                 || date.weekday != Int(parts.tm_wday)
         }

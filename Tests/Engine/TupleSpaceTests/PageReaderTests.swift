@@ -8,7 +8,9 @@ struct PageReaderTests {
 
     private func write(_ count: Int) async throws -> [TupleID] {
         var ids: [TupleID] = []
-        for number in 0..<count { ids.append(try await store.write(Tuple([.int(Int64(number))]), to: "s", key: nil).id) }
+        for number in 0..<count {
+            ids.append(try await store.write(Tuple([.int(Int64(number))]), to: "s", key: nil).id)
+        }
         return ids
     }
 

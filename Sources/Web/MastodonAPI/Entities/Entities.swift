@@ -1,4 +1,3 @@
-import HTTPServer
 import Microblog
 import TupleJSON
 import TupleSpace

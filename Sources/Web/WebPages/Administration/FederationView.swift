@@ -1,5 +1,4 @@
 import Federation
-import HTTPServer
 import Localization
 import Microblog
 import MicroblogHTTP

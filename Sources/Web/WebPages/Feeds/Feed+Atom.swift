@@ -1,4 +1,3 @@
-import HTTPServer
 import MicroblogHTTP
 import Microblog
 import TupleSpace

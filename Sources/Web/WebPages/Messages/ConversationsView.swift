@@ -1,4 +1,3 @@
-import HTTPServer
 import Localization
 import Microblog
 import MicroblogHTTP

@@ -90,7 +90,8 @@ extension FuzzTarget {
         guard let text = String(validating: bytes, as: UTF8.self) else { return .refused }
         let encoded = String(decoding: tamper(Array(PercentCoding.encode(text).utf8)), as: UTF8.self)
         try require(
-            PercentCoding.decode(encoded[...])?.utf8.elementsEqual(text.utf8) == true, "percent-coded it is not \(text)")
+            PercentCoding.decode(encoded[...])?.utf8.elementsEqual(text.utf8) == true, "percent-coded it is not \(text)"
+        )
         try require(
             encoded.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F }, "percent-coded text has other bytes: \(encoded)")
         if let pairs = PercentCoding.pairs(text) {

@@ -9,7 +9,8 @@ extension FuzzTarget {
         FuzzTarget(
             "page-head",
             decoders: [
-                "LinkPreviews.PageHead.init(_:type:)", "WebBasics.HTMLTokenizer.next()", "LinkPreviews.PageEncoding.text(_:)",
+                "LinkPreviews.PageHead.init(_:type:)", "WebBasics.HTMLTokenizer.next()",
+                "LinkPreviews.PageEncoding.text(_:)",
             ],
             factor: 1_024, base: 1 << 20, seeds: pageSeeds, check: checkPage)
     ]
