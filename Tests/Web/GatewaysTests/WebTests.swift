@@ -165,6 +165,19 @@ struct WebTests {
         }
     }
 
+    @Test("needs no topic: a post gets its first #word, or general")
+    func withoutTopic() async throws {
+        try await withServer(store: store) { client in
+            let field = try #require(try await client.get("/").body.firstMatch(of: /<input id="topic"[^>]*>/)?.0)
+            #expect(!field.contains("required"))
+            for message in ["Hello", "Hello #welcome #tea"] {
+                let reply = try await client.form("/posts", [("user", "kim"), ("topic", ""), ("message", message)])
+                #expect(reply.status == 303)
+            }
+            #expect(try await blog.page(of: .everyone, limit: 5).posts.map(\.topic) == ["welcome", "general"])
+        }
+    }
+
     @Test("shows the form again with everything in it and says what is wrong")
     func refused() async throws {
         try await withServer(store: store) { client in

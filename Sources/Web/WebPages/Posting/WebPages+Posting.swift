@@ -35,6 +35,9 @@ extension WebPages {
         var descriptions: [Int: String] = [:]
         var poll = PollDraft()
 
+        /// The topic that the user typed, or else the one that the message names.
+        var usedTopic: String { topic.isEmpty ? Post.usualTopic(of: message) : topic }
+
         /// The message with the names of the recipients, as apps write them, too.
         var text: String {
             let named = MessagePart.parts(of: message).compactMap { part -> String? in
@@ -86,8 +89,8 @@ extension WebPages {
                 entered.answers = await firstMessage(onPage: entered.back, viewer) ?? answered
             }
         }
-        // Signed-in users may leave the topic empty, because the message can name it.
-        let topic = viewer.user != nil && entered.topic.isEmpty ? Post.noTopic : entered.topic
+        // The microblog chooses the topic for a signed-in user who names none: a reply may keep its parent's.
+        let topic = viewer.user != nil && entered.topic.isEmpty ? Post.noTopic : entered.usedTopic
         // A post with pictures or a quote needs no text.
         let isBlank = entered.message.allSatisfy(\.isWhitespace)
         let hasWords = !isBlank || entered.pictures.isEmpty && entered.quoted == nil
@@ -180,7 +183,7 @@ extension WebPages {
             return try await microblog.posts.post(draft, as: user, key: key)
         }
         let result = try await PostStore(store: microblog.database.store).post(
-            user: entered.user, topic: entered.topic, message: entered.message, key: key)
+            user: entered.user, topic: entered.usedTopic, message: entered.message, key: key)
         positions.advance(to: result.position)
         return result.id
     }
@@ -294,8 +297,7 @@ extension WebPages {
         let (error, say) = (APIError(failure), viewer.say)
         switch failure.code {
         case .notAllowed where viewer.user != nil:
-            let topic = entered.topic.isEmpty ? Post.usualTopic(of: entered.message) : entered.topic
-            form.problemsTitle = say("Not posted: only some people can post in #\(topic)")
+            form.problemsTitle = say("Not posted: only some people can post in #\(entered.usedTopic)")
             form.problems = [say("Choose another topic. Your text is still here.")]
             form.topicProblem = true
         case .idempotencyMismatch:
