@@ -4,26 +4,18 @@ import TupleSpace
 
 /// The first account. Before it exists, anybody may write anything under any name. None of that may count afterwards.
 extension AccountService {
-    private static let mark = Template([.literal(.string("set-up")), .any])
+    fileprivate static let mark = Template([.literal(.string("set-up")), .any])
 
     /// Whether there are accounts.
     package func hasAccounts() async throws -> Bool {
         if accountsExist.value { return true }
-        guard try await isSetUp(.local) else { return false }
+        guard try await database.isSetUp(.local) else { return false }
         accountsExist.set()
         return true
     }
 
     /// Asks the whole cluster, and not only this server.
-    package func confirmNoAccounts() async throws -> Bool { try await !isSetUp(.linearizable) }
-
-    /// Anybody can write such a mark before the space has its policy, so the policy must be there, too.
-    private func isSetUp(_ consistency: Consistency) async throws -> Bool {
-        let found = try await server.read(
-            Self.mark, from: BlogSpaces.settings, timeout: .none, consistency: consistency)
-        guard found.tuple != nil else { return false }
-        return try await admin.policy(of: BlogSpaces.settings).policy != nil
-    }
+    package func confirmNoAccounts() async throws -> Bool { try await !database.isSetUp(.linearizable) }
 
     /// Makes the first account, which is an admin's. From then on, people need an account to write.
     /// - Throws: `conflict` if there are accounts, or somebody else is making the first one at this moment.
@@ -122,5 +114,15 @@ extension AccountService {
         let found = try await server.read(
             Self.mark, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable)
         if let mark = found.tuple { try await dropHeld(before: mark.id) }
+    }
+}
+
+extension BlogDatabase {
+    /// Whether the first account exists. Anybody can write its mark before the space has its policy, so the policy must be there, too.
+    func isSetUp(_ consistency: Consistency) async throws -> Bool {
+        let found = try await server.read(
+            AccountService.mark, from: BlogSpaces.settings, timeout: .none, consistency: consistency)
+        guard found.tuple != nil else { return false }
+        return try await admin.policy(of: BlogSpaces.settings).policy != nil
     }
 }

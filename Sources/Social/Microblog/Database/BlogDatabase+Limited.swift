@@ -16,6 +16,9 @@ extension BlogDatabase {
     /// - Throws: `notReady` while a server of an earlier version is a member.
     func openLimited() async throws {
         if limitedIsOpen.value { return }
+        // The first account resets the policy and deletes the mark. If the space counted as open by then, the next server to start would write a
+        // new mark, and delete all posts before it.
+        guard try await isSetUp(.linearizable) else { return }
         do throws(Failure) {
             if try await admin.policy(of: BlogSpaces.limited).policy != BlogPolicies.limited {
                 _ = try await admin.setPolicy(BlogPolicies.limited, of: BlogSpaces.limited)
