@@ -48,13 +48,21 @@ package final class Microblog: Sendable {
         package var blobs: any BlobStore = BlobsInMemory()
         /// A server passes a processor that reads pictures in a sandbox. In this process only for tests.
         package var pictures = PictureProcessor(.thisProcess(withVips: false))
+        /// Whether this program can send requests to other sites, which federation and link previews need. A build without TLS cannot.
+        #if TLS
+        package var sendsRequests = true
+        #else
+        package var sendsRequests = false
+        #endif
 
         package init() {}
     }
 
     package init(store: any SharedTupleStore, settings: Settings = Settings()) {
         let directory = settings.directory ?? NSTemporaryDirectory()
-        let database = BlogDatabase(store: store, index: BlogIndex(blobs: settings.blobs, clock: store.clock))
+        let database = BlogDatabase(
+            store: store, index: BlogIndex(blobs: settings.blobs, clock: store.clock),
+            sendsRequests: settings.sendsRequests)
         let pictures = PictureService(
             database: database, blobs: settings.blobs, processor: settings.pictures,
             uploads: UploadSpace(directory: directory), looseImageMilliseconds: settings.looseImageMilliseconds)

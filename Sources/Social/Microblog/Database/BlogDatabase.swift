@@ -10,12 +10,15 @@ package final class BlogDatabase: Sendable {
     /// The cluster's clock. Use it for every time of day, never this machine's clock.
     package let clock: ClusterClock
     package let index: BlogIndex
+    /// See `Microblog.Settings.sendsRequests`.
+    package let sendsRequests: Bool
     let limitedIsOpen = Latch()
     /// See `isUpgraded()`.
     let knowsUpgrade = Latch()
 
-    init(store: any SharedTupleStore, index: BlogIndex) {
+    init(store: any SharedTupleStore, index: BlogIndex, sendsRequests: Bool) {
         (self.store, self.index) = (store, index)
+        self.sendsRequests = sendsRequests
         clock = store.clock
     }
 

@@ -26,6 +26,7 @@ package struct FederationService: BlogService {
             let end = clock.time(of: TupleID(id)) + FederationLimits.actMilliseconds
             return isCopy || clock.now >= end ? .off : .ending(site)
         }
+        guard database.sendsRequests else { return .paused(.builtWithoutTLS) }
         guard let address = place.address else { return .paused(.noAddress) }
         guard address == setting.address else {
             return .paused(.otherAddress(address, expected: setting.address))

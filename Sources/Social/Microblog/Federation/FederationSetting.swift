@@ -72,6 +72,8 @@ package struct FederationPlace: Equatable, Sendable {
 
 /// A reason why a server does not federate. `FederationService.sentence(for:)` has the words for people.
 package enum FederationProblem: Equatable, Sendable {
+    /// This program cannot send requests.
+    case builtWithoutTLS
     case noAccounts
     /// No server has a public address.
     case noAddress

@@ -41,7 +41,7 @@ extension PreviewChoice {
 
 extension PreviewService {
     /// Whether the servers make previews.
-    package var isOn: Bool { index.read { $0.makesPreviews } }
+    package var isOn: Bool { database.sendsRequests && index.read { $0.makesPreviews } }
 
     /// The same, for programs without an index.
     package func readIsOn() async throws -> Bool {
@@ -53,18 +53,21 @@ extension PreviewService {
             at: addresses.compactMap { ServedAddress($0.tuple.fields)?.address })
     }
 
-    /// Whether an admin has decided about previews.
-    package var isDecided: Bool { index.read { [.on, .off].contains($0.previews.choice?.choice) } }
+    /// Whether an admin has decided about previews, or has no choice.
+    package var isDecided: Bool {
+        !database.sendsRequests || index.read { [.on, .off].contains($0.previews.choice?.choice) }
+    }
 
     package func turn(on isOn: Bool, by user: SignedInUser) async throws {
-        _ = try await database.act(as: user, atLeast: .admin, Self.steps(toTurnOn: isOn, user.name))
+        _ = try await database.act(as: user, atLeast: .admin, steps(toTurnOn: isOn, user.name))
     }
 
     package func turn(on isOn: Bool, byOperator name: AccountName) async throws {
-        _ = try await server.run(Transaction([.init(.always, Self.steps(toTurnOn: isOn, name))]))
+        _ = try await server.run(Transaction([.init(.always, steps(toTurnOn: isOn, name))]))
     }
 
-    private static func steps(toTurnOn isOn: Bool, _ name: AccountName) -> [Transaction.Step] {
+    private func steps(toTurnOn isOn: Bool, _ name: AccountName) throws -> [Transaction.Step] {
+        if isOn, !database.sendsRequests { throw BlogError.builtWithoutTLS }
         let choice = isOn ? PreviewChoice.on : .off
         return choice.steps + [.auditEntry("describe the site", name, "link previews: \(choice.rawValue)")]
     }
