@@ -101,7 +101,11 @@ struct Demo {
         if let address = await setupAddress() {
             FileReaders.takeFromOthers()
             Terminal.lines(
-                "Everybody can post under any name. To use accounts, create the first one, for an admin:\n")
+                """
+                Open one of these pages: you are signed in as guest, without a password.
+                For real accounts and phone apps, create the admin account. That deletes the guest and the sample:
+
+                """)
             Terminal.line("    \(address)")
             Terminal.line()
         }
@@ -126,8 +130,8 @@ struct Demo {
             """
 
             What to try:
-              open two of the pages, post at one, and read it at the other; look at /cluster
-              \(program) post --topic hello "Good morning"
+              post, like, reply and follow at one page, and see it at another; look at /cluster
+              \(program) post --user ada "Good morning"
               \(program) timeline --limit 3
               \(program) cluster status
               kill \(target): kill -9 PID, or type here: kill \(victim)

@@ -53,7 +53,7 @@ final class DemoCluster: Sendable {
     // MARK: Starting and ending
 
     private func arguments(_ name: String) -> [String] {
-        ["serve", "--data", directory.data(name), "--name", name, "--plan", directory.planFile(name)]
+        ["serve", "--data", directory.data(name), "--name", name, "--plan", directory.planFile(name), "--demo"]
             + (transport == .http ? ["--transport", "http"] : [])
     }
 

@@ -124,6 +124,11 @@ struct ServeCommand: AsyncParsableCommand {
         help: ArgumentHelp(
             "Stop when standard input ends: the program that started this server is gone.", visibility: .hidden))
     var endsWithInput = false
+    @Flag(
+        help: ArgumentHelp(
+            "Serve the pages of `starling demo`: until there are accounts, visitors act as a guest.",
+            visibility: .hidden))
+    var demo = false
     @Option(
         help: ArgumentHelp(
             "Support no higher feature level than this, as an older program does: for tests of upgrades.",
@@ -173,6 +178,7 @@ struct ServeCommand: AsyncParsableCommand {
         plan.gateway.microblog.pictures = PictureProcessor(.program("/proc/self/exe")) { [log = plan.log] in
             log.warn($0)
         }
+        plan.gateway.isDemo = demo
         if let passwordRounds { plan.gateway.microblog.passwordRounds = passwordRounds }
         if let featureLevel { plan.configuration.settings.raft.supportedFeatureLevel = featureLevel }
         try await ServerProcess(plan, endsWithInput: endsWithInput).run()

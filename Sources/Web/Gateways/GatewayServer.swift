@@ -32,6 +32,8 @@ package struct GatewayConfiguration: Sendable {
     package var connections = GatewayLimits.connections
     /// The secret with which somebody can make the first account. If nil, it is random, and nobody knows it.
     package var setupSecret: String?
+    /// Whether `starling demo` runs this server. Then visitors act as a guest until there are accounts, and hints name the demo's commands.
+    package var isDemo = false
     package var microblog = Microblog.Settings()
     /// Whether clients are limited in how often they may send requests. Off only for measuring.
     package var limitsRequests = true
@@ -125,7 +127,7 @@ package struct GatewayServer: Sendable {
             publicAddress: configuration.publicAddress, proxies: configuration.trustedProxies,
             hasCertificate: certificate != nil, knownAddresses: knownAddresses)
         let accounts = AccountPresence(microblog)
-        let sessions = WebSessions(microblog: microblog, cluster: cluster)
+        let sessions = WebSessions(microblog: microblog, cluster: cluster, isDemo: configuration.isDemo)
         let passwords = PasswordGuard(microblog: microblog, limits: limits)
         let tuples = TupleRoutes(
             store: store, cluster: cluster, openRequests: openRequests, positions: positions,

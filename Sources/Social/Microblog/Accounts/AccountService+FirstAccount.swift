@@ -48,6 +48,11 @@ extension AccountService {
     private static let turn = Template([.literal(.string("setting-up")), .any, .any])
     private static let turnMilliseconds: UInt64 = 60_000
 
+    /// Steps that fail once a setup has begun. So the setup deletes everything that their transaction writes to the spaces that it empties.
+    static var beforeFirstAccount: [Transaction.Step] {
+        [turn, mark].map { .absent(space: BlogSpaces.settings, .init($0)) }
+    }
+
     /// Allows one setup at a time, because a second one would delete what the first has just written. The turn stays for a minute after its use. In
     /// that time, setups that began before there were accounts come to an end.
     /// - Returns: the id of the tuple that marks the turn.

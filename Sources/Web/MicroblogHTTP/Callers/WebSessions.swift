@@ -10,6 +10,8 @@ import Synchronization
 package struct WebSessions: Sendable {
     package let microblog: Microblog
     package let cluster: any ClusterView
+    /// Whether every browser is signed in as the guest until there are accounts.
+    package let isDemo: Bool
     let renewals = SessionRenewals()
     private let started = ContinuousClock.now
     /// This server's start in the cluster's time, which the server did not know at first.
@@ -18,13 +20,15 @@ package struct WebSessions: Sendable {
         return now - min(now, UInt64((ContinuousClock.now - started) / .milliseconds(1)))
     }
 
-    package init(microblog: Microblog, cluster: any ClusterView) {
+    package init(microblog: Microblog, cluster: any ClusterView, isDemo: Bool = false) {
         (self.microblog, self.cluster) = (microblog, cluster)
+        self.isDemo = isDemo
     }
 
     // MARK: - Cookies
 
     package func user(_ context: RequestContext) async throws -> SignedInUser? {
+        if isDemo, try await !microblog.accounts.hasAccounts() { return try await guest() }
         let isSecure = context.origin.isSecure
         if let secret = await values(nil, context, isSecure).first { return try await browser(showing: secret) }
         // People who signed in before the pages were at https have a cookie of the former name, and stay signed in. But any host beside ours can
@@ -33,6 +37,15 @@ package struct WebSessions: Sendable {
             let user = try await browser(showing: secret), microblog.clock.time(of: user.session.id) < startedAt
         else { return nil }
         return user
+    }
+
+    private func guest() async throws -> SignedInUser? {
+        do {
+            return try await microblog.demoAccounts.guest()
+        } catch let failure as Failure where failure.code == .noLeader {
+            // The guest's account cannot be created without a majority, but people can read pages without it.
+            return nil
+        }
     }
 
     /// Accepts only the sessions of browsers. An app may do less than its owner, who may do everything here.

@@ -59,6 +59,8 @@ struct ClusterPageView: FramedView {
     /// The result of an action.
     var notice: String?
     var missing: [MissingServerView]
+    /// Whether `starling demo` starts the servers.
+    var isDemo = false
     var wrongClocks: [WrongClockView]
     /// The certificates for browsers that expire soon.
     var certificates: [ExpiringCertificateView] = []

@@ -32,6 +32,7 @@ extension WebPages {
             await cluster.snapshot(), frame, now: microblog.clock.now, isAdmin: isAdmin,
             isOperator: isOperator, viewer.say)
         view.notice = notice
+        view.isDemo = sessions.isDemo
         if isOperator {
             let certificates = (try? await microblog.site.expiringCertificates()) ?? []
             view.certificates = certificates.map { ExpiringCertificateView($0, viewer.say) }

@@ -32,6 +32,8 @@ struct Frame: Sendable {
         var token: String
         var isStaff: Bool
         var isAdmin: Bool
+        /// Whether this is the guest of a demo, who cannot sign out.
+        var isGuest: Bool
         /// The number of open reports, for moderators.
         var reports: String?
         /// The number of people who wait until the user accepts them as followers.
@@ -144,7 +146,8 @@ extension WebPages {
             return Frame.Reader(
                 name: user.name.text, url: PagePath.person(user.name) ?? PagePath.id(ofPerson: user.name),
                 face: Avatar.url(of: user.account), token: viewer.formToken, isStaff: user.role >= .moderator,
-                isAdmin: user.role == .admin, reports: reports == 0 ? nil : viewer.say.number(reports),
+                isAdmin: user.role == .admin, isGuest: !viewer.hasAccounts,
+                reports: reports == 0 ? nil : viewer.say.number(reports),
                 requests: requests == 0 ? nil : viewer.say.number(requests),
                 hasScheduled: !scheduled.isEmpty, missed: missed == 0 ? nil : viewer.say.number(missed))
         }

@@ -10,7 +10,7 @@ import WebBasics
 /// The person who looks at a page.
 struct Viewer: Sendable {
     var user: SignedInUser?
-    /// Without accounts, everybody may write under any name.
+    /// Without accounts, everybody may write under any name. The guest of a demo is the only user then.
     var hasAccounts: Bool
     /// The token for the forms on the page.
     var formToken = ""
@@ -36,25 +36,29 @@ struct Viewer: Sendable {
     var renewedCookie: String?
     /// The form that the viewer sent, for the page that says why it was refused.
     var sent: SentForm?
+
+    /// Whether the viewer posts under any name that they type.
+    var choosesName: Bool { !hasAccounts && user == nil }
 }
 
 extension WebPages {
     func viewer(_ context: RequestContext) async throws -> Viewer {
         let say = Self.language(context)
-        guard try await microblog.accounts.hasAccounts() else { return Viewer(hasAccounts: false, say: say) }
+        let hasAccounts = try await microblog.accounts.hasAccounts()
+        guard hasAccounts || sessions.isDemo else { return Viewer(hasAccounts: false, say: say) }
         let (pictureTypes, pictureFormats) = (
             microblog.pictures.pictureTypes, microblog.pictures.pictureFormats.names
         )
         guard let user = try await sessions.user(context) else {
             // If the session ended while the user wrote, the form is shown again, with its picture fields.
             return Viewer(
-                hasAccounts: true, pictureTypes: pictureTypes, pictureFormats: pictureFormats,
+                hasAccounts: hasAccounts, pictureTypes: pictureTypes, pictureFormats: pictureFormats,
                 isFederated: isFederated, say: say)
         }
         context.refusal.isAbout(user.name.text)
         let preferences = microblog.accounts.preferences(of: user.name)
         return Viewer(
-            user: user, hasAccounts: true, formToken: try await sessions.formToken(user),
+            user: user, hasAccounts: hasAccounts, formToken: try await sessions.formToken(user),
             pictureTypes: pictureTypes, pictureFormats: pictureFormats,
             visibility: preferences.visibility, writtenLanguage: preferences.language,
             quotePolicy: preferences.quotePolicy, isFederated: isFederated,

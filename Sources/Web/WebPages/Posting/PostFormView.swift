@@ -86,7 +86,7 @@ struct PostFormView: Sendable {
         keepsPrivatePosts = viewer.isFederated && viewer.user != nil && !viewer.approvesFollowers
         sendsDirectPosts = viewer.isFederated && viewer.user != nil
         token = viewer.formToken
-        asksForName = !viewer.hasAccounts
+        asksForName = viewer.choosesName
         user = viewer.user?.name.text ?? ""
         key = Self.newKey()
         self.back = back

@@ -53,14 +53,13 @@ extension WebPages {
 
     func post(_ context: RequestContext) async throws -> Response {
         _ = try context.query()
-        let viewer = try await viewer(context)
-        let form = try await read(context, viewer)
+        let (form, viewer) = try await readPostForm(context)
         var entered = Self.entered(form, viewer)
         // Whatever the form says, nobody answers a private message in public by accident.
         let isPrivate = entered.to != nil || entered.answers.map(microblog.timelines.isDirect) ?? false
         if isPrivate { entered.visibility = .direct }
         var pictureProblems: [String] = []
-        if viewer.hasAccounts {
+        if !viewer.choosesName {
             let user = try await author(of: entered, form, context, viewer)
             entered.user = user.name.text
             do {
@@ -114,12 +113,13 @@ extension WebPages {
         }
     }
 
-    private func read(_ context: RequestContext, _ viewer: Viewer) async throws -> Parameters {
+    private func readPostForm(_ context: RequestContext) async throws -> (Parameters, Viewer) {
+        let viewer = try await viewer(context)
         guard ["application/x-www-form-urlencoded", "multipart/form-data"].contains(context.mediaType) else {
             throw APIError(.unsupportedMediaType, "unsupported-media-type", "a form must be sent as browsers do")
         }
         let form: Parameters
-        if viewer.hasAccounts {
+        if !viewer.choosesName {
             form = try await Parameters.read(
                 context, upTo: GatewayLimits.sentPicturesBytes,
                 uploadsTo: try viewer.user.map { try microblog.pictures.uploads.request(by: $0.name) })
@@ -130,7 +130,9 @@ extension WebPages {
             throw APIError(
                 .contentTooLarge, "too-large", "what is typed is larger than \(GatewayLimits.formBytes) bytes")
         }
-        return form
+        // Without accounts, a form that names its author is posted under that name, also in a demo.
+        let isNamed = !viewer.hasAccounts && form["user"] != nil
+        return (form, isNamed ? Viewer(hasAccounts: false, say: viewer.say) : viewer)
     }
 
     /// Returns the signed-in user, if the form was made for their session.
