@@ -127,7 +127,10 @@ let social = folder(
     [
         .target(
             name: "WebResources",
-            exclude: ["Assets", "Languages", "Templates", "common-passwords.txt", "openapi.json", "sample-posts.json"]),
+            exclude: [
+                "Assets", "Languages", "Sample", "Templates", "common-passwords.txt", "openapi.json",
+                "sample-people.json", "sample-posts.json",
+            ]),
         module("Pictures", ["CSandbox", "CVips", "InputFiles", "Zlib"]),
         module("WebPush", ["OutgoingHTTP", crypto]),
         module("Federation", ["WebBasics", "Sodium", "TupleSpace", "TupleJSON", cryptoExtras]),

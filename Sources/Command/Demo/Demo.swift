@@ -87,7 +87,7 @@ struct Demo {
                 for line in summary.lines { Terminal.line(line) }
             }
             // Load these last, because newcomers see the newest posts first.
-            let count = try await posts.loadSamples(client)
+            let count = try await posts.loadSamples(into: cluster)
             if count > 0 { Terminal.line("\(Figures.count(count, "post")) by invented people") }
         }
     }

@@ -10,8 +10,9 @@ struct DemoCommand: AsyncParsableCommand {
               starling demo --check              runs the whole scenario unattended, and exits with 0 if all is well
               starling demo --check --kills 20   kills the leader 20 times
 
-            Starts the servers as processes, fills the microblog with some sample posts, and suggests what to try: post at \
-            one server and read at another, kill a server, restart it. The data stays in the data directory \
+            Starts the servers as processes, fills the microblog with sample posts, and suggests what to try: post at \
+            one server and read at another, kill a server, restart it. Until you create the first account, the pages \
+            sign you in as guest, and programs post under any name. The data stays in the data directory \
             (~/.local/share/starling/demo, or --data) for the next time. While it runs, `starling post`, `starling timeline` and \
             other commands need no flags, unless you have saved another cluster: then the demo says how to reach it.
 

@@ -1,4 +1,4 @@
-import Microblog
+import Cluster
 import TupleSpace
 
 /// The posts that a demo loads.
@@ -11,14 +11,22 @@ struct DemoPosts {
         return try FortuneLoader(directory: UserDirectories.expanded(fortunes), store: store)
     }
 
-    /// Writes the posts of the invented people, unless an earlier run has written them.
+    /// Has a server write the posts of the invented people, unless they are there or the demo has accounts.
     /// - Returns: the number of new posts.
-    func loadSamples(_ store: any TupleStore) async throws -> Int {
-        do {
-            return try await SamplePost.writeAll(to: store)
-        } catch let failure as Failure where failure.code == .notAllowed {
-            // This demo has accounts, so nobody can post for others.
-            return 0
+    func loadSamples(into cluster: DemoCluster) async throws -> Int {
+        guard let server = cluster.plan.servers.first else { return 0 }
+        return try await cluster.wait(for: "the sample is written", within: .seconds(120)) {
+            let response = try await DemoCluster.ask(
+                server.httpAddress, "/demo/sample", body: "", within: .seconds(120))
+            // A busy machine may have an election at any time. The request is safe to repeat.
+            if [503, 504].contains(response.status) { return nil }
+            guard response.status == 200, let count = Int(String(decoding: response.body, as: UTF8.self)) else {
+                throw CLIError(
+                    .failed,
+                    "the sample cannot be written: HTTP \(response.status). See \(cluster.directory.log(server.name)), "
+                        + "or start with --no-load")
+            }
+            return count
         }
     }
 }

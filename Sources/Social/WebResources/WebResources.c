@@ -305,6 +305,24 @@ static const unsigned char offline_mustache[] = {
 static const unsigned char common_passwords_txt[] = {
 #embed "common-passwords.txt"
 };
+static const unsigned char bread_jpg[] = {
+#embed "Sample/bread.jpg"
+};
+static const unsigned char cat_jpg[] = {
+#embed "Sample/cat.jpg"
+};
+static const unsigned char harbour_jpg[] = {
+#embed "Sample/harbour.jpg"
+};
+static const unsigned char moon_jpg[] = {
+#embed "Sample/moon.jpg"
+};
+static const unsigned char starlings_jpg[] = {
+#embed "Sample/starlings.jpg"
+};
+static const unsigned char sample_people_json[] = {
+#embed "sample-people.json"
+};
 static const unsigned char sample_posts_json[] = {
 #embed "sample-posts.json"
 };
@@ -410,6 +428,12 @@ static const struct web_resource resources[] = {
     {"starling-192.png", starling_192_png, sizeof starling_192_png},
     {"offline.mustache", offline_mustache, sizeof offline_mustache},
     {"common-passwords.txt", common_passwords_txt, sizeof common_passwords_txt},
+    {"bread.jpg", bread_jpg, sizeof bread_jpg},
+    {"cat.jpg", cat_jpg, sizeof cat_jpg},
+    {"harbour.jpg", harbour_jpg, sizeof harbour_jpg},
+    {"moon.jpg", moon_jpg, sizeof moon_jpg},
+    {"starlings.jpg", starlings_jpg, sizeof starlings_jpg},
+    {"sample-people.json", sample_people_json, sizeof sample_people_json},
     {"sample-posts.json", sample_posts_json, sizeof sample_posts_json},
 };
 

@@ -97,6 +97,7 @@ package struct WebPages: Sendable {
         addAppLinks(to: &routes)
         addLive(to: &routes)
         addOffline(to: &routes)
+        addDemo(to: &routes)
         routes.on(.get, "/favicon.ico") { try Asset.bird.response(to: $0) }
         return routes
     }

@@ -81,7 +81,7 @@ struct DemoStory {
     private func load(_ posts: DemoPosts) async throws {
         try await ClusterAddress(cluster).withClient { client in
             if let loader = try posts.fortuneLoader(client) { try await load(loader) }
-            let count = try await posts.loadSamples(client)
+            let count = try await posts.loadSamples(into: cluster)
             marks.done("\(Figures.count(count, "post")) by invented people")
         }
     }

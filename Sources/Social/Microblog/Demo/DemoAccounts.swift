@@ -20,12 +20,15 @@ package struct DemoAccounts: BlogService {
             return nil
         }
         if let known = index.user(by: digest) { return Self.ordinary(known) }
-        let account = Account(id: TupleID(0), name: name, profile: profile)
-        let session = SessionRecord(digest: digest, name: name, kind: .browser, application: "Demo")
+        let newAccount = Account(id: TupleID(0), name: name, profile: profile)
+        let newSession = SessionRecord(digest: digest, name: name, kind: .browser, application: "Demo")
+        let anyAccount = Account.template(named: name)
         let anySession = Template.strings(digest.text, nil, nil, nil, nil, nil)
-        guard let account = try await add(account.fields, to: BlogSpaces.accounts, Account.template(named: name)),
-            let session = try await add(session.fields, to: BlogSpaces.sessions, anySession),
-            let account = Account(account), let session = SessionRecord(session)
+        guard
+            let account = try await add(newAccount.fields, to: BlogSpaces.accounts, unless: anyAccount)
+                .flatMap(Account.init),
+            let session = try await add(newSession.fields, to: BlogSpaces.sessions, unless: anySession)
+                .flatMap(SessionRecord.init)
         else { return nil }
         return Self.ordinary(SignedInUser(account: account, session: session))
     }
@@ -35,8 +38,9 @@ package struct DemoAccounts: BlogService {
 
     /// Writes a tuple, unless one matches the template or the first account is being created.
     /// - Returns: the matching tuple, or nil if there is none or there are real accounts.
-    private func add(_ fields: [Value], to space: String, _ template: Template) async throws -> StoredTuple? {
-        let steps = AccountService.beforeFirstAccount + [.absent(space: space, .init(template)), .write(fields, to: space)]
+    private func add(_ fields: [Value], to space: String, unless template: Template) async throws -> StoredTuple? {
+        let steps =
+            AccountService.beforeFirstAccount + [.absent(space: space, .init(template)), .write(fields, to: space)]
         do {
             _ = try await database.act(if: .always, steps, telling: .nothing)
         } catch let failure as Failure where failure.code == .statementFailed {

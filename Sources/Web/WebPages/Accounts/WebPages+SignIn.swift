@@ -213,14 +213,16 @@ extension WebPages {
                 .init(
                     name: "secret", label: say("Secret"), value: secret,
                     hint: sessions.isDemo
-                        ? say("The demo’s terminal shows a link that contains it.") : say("You can find it in this server’s log.")),
+                        ? say("The demo’s terminal shows a link that contains it.")
+                        : say("You can find it in this server’s log.")),
                 Self.nameField(say), Self.newPassword(say),
             ])
         form.paragraphs = [
             say("This will be the admin account. After this, everybody needs an account to post.")
         ]
         if sessions.isDemo {
-            form.paragraphs.append(say("The guest and the invented people are deleted. Only the text of new public posts stays."))
+            form.paragraphs.append(
+                say("The guest and the invented people are deleted. Only the text of new public posts stays."))
         }
         if microblog.backups.store != nil {
             let url = "/setup/restore?secret=\(PercentCoding.encode(secret))"

@@ -4,6 +4,7 @@ import HTTPTypes
 import HummingbirdCore
 import Localization
 import Microblog
+import MicroblogHTTP
 import TupleSpace
 
 /// The cluster page, and the pages that show errors.

@@ -1,7 +1,7 @@
-import Microblog
 import Testing
 import TupleSpace
 
+@testable import Microblog
 @testable import MicroblogHTTP
 
 /// People on slow lines see the place only if little has to come first. `BrowserTests` weighs a whole visit in a browser.
@@ -15,10 +15,25 @@ struct FirstVisitTests {
         return try #require(reply.headers["content-length"].flatMap { Int($0) })
     }
 
-    @Test("takes at most 32 KB for a full page, its script and its icon")
+    /// Writes a sample post with its likes and replies, but without its picture or poll.
+    private func writeText(of post: DemoSample.Post, replyingTo parent: TupleID?, to blog: Microblog) async throws {
+        func user(_ name: String) async throws -> SignedInUser {
+            let found = try await blog.demoAccounts.signIn(AccountName(name))
+            return try #require(found)
+        }
+        let id = try await blog.posts.post(Draft(message: post.message, answers: parent), as: user(post.user))
+        for name in post.likes ?? [] { try await blog.posts.mark(id, .favourite, true, as: user(name)) }
+        for reply in post.replies ?? [] { try await writeText(of: reply, replyingTo: id, to: blog) }
+    }
+
+    @Test("takes at most 32 KB for a full page of text, its script and its icon")
     func size() async throws {
         let store = InMemoryTupleStore()
-        #expect(try await SamplePost.writeAll(to: store) > 40)
+        let blog = Microblog(store: store)
+        let running = Task { await blog.run() }
+        defer { running.cancel() }
+        try await eventually("the index is ready") { blog.index.isReady }
+        for post in try DemoSample().threads.suffix(12) { try await writeText(of: post, replyingTo: nil, to: blog) }
         try await withServer(store: store) { client in
             var sum = 0
             for path in ["/", Asset.script.url, Asset.bird.url] { sum += try await weight(of: path, client) }

@@ -1,3 +1,4 @@
+import Gateways
 import Microblog
 import Testing
 

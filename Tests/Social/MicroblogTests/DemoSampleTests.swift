@@ -1,0 +1,90 @@
+@testable import Microblog
+import Testing
+import TupleSpace
+
+@Suite("The guest and the sample of a demo")
+struct DemoSampleTests {
+    private let test = TestMicroblog()
+    private var blog: Microblog { test.microblog }
+
+    private func running(_ body: () async throws -> Void) async throws {
+        let following = Task { await blog.run() }
+        defer { following.cancel() }
+        try await eventually("the index is ready") { blog.index.isReady }
+        try await body()
+    }
+
+    private func allPosts() async throws -> [Status] {
+        try await blog.timelines.statuses(.everything, StatusPage(limit: 200), for: nil).statuses
+    }
+
+    @Test("The sample has threads, described pictures and a poll, from the last days")
+    func sample() async throws {
+        try await running {
+            let count = try await blog.writeSample()
+            let posts = try await allPosts()
+            #expect(posts.count == count && count >= 50)
+            let ages = posts.map { (blog.clock.now - blog.clock.time(of: $0.id)) / 60_000 }
+            #expect(ages.count { $0 < 3 } == 1 && (2 * 1_440...4 * 1_440).contains(ages.last ?? 0))
+            let pictures = posts.flatMap(\.original.post.details.images)
+            #expect(pictures.count == 5 && pictures.allSatisfy { !$0.description.isEmpty })
+            #expect(posts.compactMap(\.original.post.poll).map(\.voters) == [10])
+            let starlings = try #require(posts.first { !$0.original.post.details.images.isEmpty })
+            #expect(starlings.original.post.favourites == 6 && starlings.original.account.displayName == "Wren Ashby")
+            #expect(try await blog.timelines.context(of: starlings.id, for: nil).descendants.count == 3)
+            #expect(posts.contains { $0.original.post.details.language == "fr" })
+        }
+    }
+
+    @Test("The sample is written once, even after an interruption")
+    func once() async throws {
+        try await running {
+            let count = try await blog.writeSample()
+            #expect(try await blog.writeSample() == 0)
+            // The writer stopped just before the last post.
+            _ = try await test.raw(nil).takeAll(.strings(nil, nil, nil), from: BlogSpaces.posts, page: Page(limit: 1))
+            #expect(try await blog.writeSample() == count)
+            #expect(try await allPosts().count == count)
+        }
+    }
+
+    @Test("The first account deletes the guest and the sample, and they do not return")
+    func firstAccount() async throws {
+        try await running {
+            _ = try await blog.writeSample()
+            let guest = try #require(try await blog.demoAccounts.guest())
+            _ = try await blog.accounts.setUp(name: "guest", password: TestMicroblog.password)
+            await expectProblem(.signedOut) { _ = try await blog.posts.post(Draft(message: "late"), as: guest) }
+            try await eventually("the index knows") { blog.index.user(by: guest.session.digest) == nil }
+            #expect(try await blog.demoAccounts.guest() == nil)
+            #expect(try await blog.writeSample() == 0)
+            #expect(try await blog.accounts.readAccounts().map(\.role) == [.admin])
+            let sessions = Template.strings(nil, "guest", nil, nil, nil, nil)
+            #expect(try await blog.database.server.count(sessions, in: BlogSpaces.sessions).count == 0)
+        }
+    }
+
+    @Test("Limited posts survive a restart, although the sample used their space before the first account")
+    func limitedPosts() async throws {
+        try await running {
+            _ = try await blog.writeSample()
+            _ = try await blog.accounts.setUp(name: "alice", password: TestMicroblog.password)
+            var draft = Draft(message: "for my followers")
+            draft.visibility = .private
+            let id = try await blog.posts.post(draft, as: test.signIn("alice"))
+            try await Microblog(store: test.store).database.openLimited()
+            #expect(try await blog.database.server.count(LimitedPost.template, in: BlogSpaces.limited).count == 1)
+            #expect(try await blog.timelines.status(id, for: "alice").id == id)
+        }
+    }
+
+    @Test("A program cannot make the guest an admin")
+    func role() async throws {
+        try await running {
+            let admin = Account(id: TupleID(0), name: DemoAccounts.guestName, role: .admin)
+            _ = try await test.raw(nil).write(Tuple(admin.fields), to: BlogSpaces.accounts, key: nil)
+            // The second call finds the session in the index.
+            for _ in 1...2 { #expect(try await blog.demoAccounts.guest() == nil) }
+        }
+    }
+}
