@@ -44,20 +44,51 @@ struct DeedStore: SharedTupleStore, TupleStoreWrapper {
 
 /// The deeds of successful transactions, without those of which nobody learns.
 final class DoneDeeds: Sendable {
-    private let deeds = Mutex<[LocalAction]>([])
+    /// An action, with the tuples that its step references stand for.
+    enum Action: Equatable {
+        case post(TupleID), edit(TupleID), delete(TupleID, by: AccountName), restore(TupleID, by: AccountName)
+        case add(Fact), remove(Fact), changeProfile(of: AccountName), other
+    }
 
-    /// - results: those of the guard and the steps. They have the id of a new post.
+    private let deeds = Mutex<[Action]>([])
+
+    /// Also checks that each reference in the action leads to the right step.
+    /// - Parameter results: those of the guard and the steps.
     fileprivate func add(_ deed: LocalAction, _ results: [Reply]) {
-        guard deed != .nothing else { return }
-        var deed = deed
-        if case .post(.id(let step)) = deed, results.indices.contains(step), case .written(let id, _) = results[step] {
-            deed = .post(.value(.id(id.rawValue)))
+        func result(of step: LocalAction.Step) -> Reply? {
+            if case .id(let number) = step.id, results.indices.contains(number) { results[number] } else { nil }
         }
-        deeds.withLock { $0.append(deed) }
+        func written(by step: LocalAction.Step) -> TupleID? {
+            if case .written(let id, _)? = result(of: step) { id } else { nil }
+        }
+        func found(by step: LocalAction.Step) -> StoredTuple? {
+            if case .found(let stored, _)? = result(of: step) { stored } else { nil }
+        }
+        var action = Action.other
+        switch deed {
+        case .nothing: return
+        case .post(_, let step): action = written(by: step).map(Action.post) ?? .other
+        case .edit(let id, _): action = .edit(id)
+        case .delete(let id, let author): action = .delete(id, by: author)
+        case .restore(let id, let author): action = .restore(id, by: author)
+        case .add(let fact, let step):
+            #expect(written(by: step) != nil)
+            action = .add(fact)
+        case .remove(let fact, let step):
+            #expect(found(by: step)?.tuple.fields == fact.fields)
+            action = .remove(fact)
+        case .changeProfile(let name, let step):
+            if let step { #expect(found(by: step).flatMap(Account.init)?.name.key == name.key) }
+            action = .changeProfile(of: name)
+        case .deleteAccount(let name, let step): #expect(found(by: step).flatMap(Account.init)?.name.key == name.key)
+        case .acceptFollower(let name, let step): #expect(found(by: step)?.tuple.fields[1].name == name)
+        case .move(let step): #expect(written(by: step) != nil)
+        }
+        deeds.withLock { [action] in $0.append(action) }
     }
 
     /// Returns the deeds since the last call.
-    func take() -> [LocalAction] {
+    func take() -> [Action] {
         deeds.withLock { deeds in
             defer { deeds = [] }
             return deeds
@@ -100,19 +131,19 @@ struct LocalActionTests {
     func unnamed(_ space: String) async throws {
         let database = TestMicroblog().microblog.database
         let written = Transaction.Step.write([.string("a")], to: space)
-        _ = try await database.act(if: .always, [written], telling: .nothing)
-        await withKnownIssue { _ = try await database.act(if: .always, [written]) }
+        try await database.commit(BlogTransaction([written], federating: .nothing))
+        await withKnownIssue { try await database.commit(BlogTransaction([written])) }
         // `replace` does not name its space.
         let read = Transaction.Guard.read(space: space, .init(Template([.any])))
-        let replaced = Transaction.Step.replace(step: 0, .init([.string("b")]))
-        _ = try await database.act(if: read, [replaced], telling: .nothing)
-        await withKnownIssue { _ = try await database.act(if: read, [replaced]) }
+        let replaced = Transaction.Step.replace(.guard, with: [.string("b")])
+        try await database.commitIfMatched(BlogTransaction(if: read, [replaced], federating: .nothing))
+        await withKnownIssue { try await database.commitIfMatched(BlogTransaction(if: read, [replaced])) }
     }
 
     @Test("Private changes need no deed")
     func notPublic() async throws {
         let database = TestMicroblog().microblog.database
-        _ = try await database.act(if: .always, [.write([.string("a")], to: BlogSpaces.own)])
+        try await database.commit(BlogTransaction([.write([.string("a")], to: BlogSpaces.own)]))
     }
 
     @Test("New posts have their own ids in their deeds", arguments: [Visibility.public, .private], [false, true])
@@ -130,7 +161,7 @@ struct LocalActionTests {
             }
             let post = try #require(
                 try await blog.timelines.statuses(.by("bob"), StatusPage(), for: "bob").statuses.first)
-            #expect(test.deeds.take() == [.post(.value(.id(post.id.rawValue)))])
+            #expect(test.deeds.take() == [.post(post.id)])
         }
     }
 
@@ -141,17 +172,20 @@ struct LocalActionTests {
             let (bob, carol) = (try await test.signIn("bob"), try await test.signIn("carol"))
             let post = try await blog.posts.post(.init(message: "hi"), as: bob)
             _ = test.deeds.take()
-            for (mark, deed) in [(Mark.favourite, LocalAction.like(post)), (.boost, .boost(post))] {
+            let facts: [(Mark, Fact)] = [
+                (.favourite, .favourite(by: "carol", post: post.rawValue, author: "bob")),
+                (.boost, .boost(by: "carol", post: post.rawValue, author: "bob")),
+            ]
+            for (mark, fact) in facts {
                 for isSet in [true, true, false, false] { try await blog.posts.mark(post, mark, isSet, as: carol) }
-                #expect(test.deeds.take() == [deed, .undo(deed)])
+                #expect(test.deeds.take() == [.add(fact), .remove(fact)])
             }
             try await blog.posts.mark(post, .bookmark, true, as: carol)
             #expect(test.deeds.take().isEmpty)
             try await blog.posts.edit(post, "hello", PostDetails(), as: bob)
             try await blog.posts.delete(post, canUndo: true, as: bob)
             try await blog.posts.restore(post, as: bob)
-            let deletion = LocalAction.delete(post, by: "bob")
-            #expect(test.deeds.take() == [.edit(post), deletion, .undo(deletion)])
+            #expect(test.deeds.take() == [.edit(post), .delete(post, by: "bob"), .restore(post, by: "bob")])
 
             // Programs can write a follow twice.
             let follow = Fact.follow(by: "carol", "bob")
@@ -159,11 +193,11 @@ struct LocalActionTests {
                 _ = try await test.raw("carol").write(Tuple(follow.fields), to: follow.space, key: nil)
             }
             for _ in 1...2 { try await blog.relationships.removeFollower("carol", as: bob) }
-            #expect(test.deeds.take() == [.removeFollower("carol")])
+            #expect(test.deeds.take() == [.remove(follow)])
             #expect(try await blog.database.server.count(follow.template, in: follow.space).count == 0)
             try await blog.relationships.relate("bob", .follow, true, as: carol)
             try await blog.relationships.relate("carol", .block, true, as: bob)
-            #expect(test.deeds.take() == [.follow("bob"), .block("carol"), .removeFollower("carol")])
+            #expect(test.deeds.take() == [.add(follow), .add(.block(by: "bob", "carol")), .remove(follow)])
 
             var profile = bob.account.profile
             profile.note = "tea"
@@ -171,7 +205,7 @@ struct LocalActionTests {
             for standing in [Account.Standing.suspended, .active] {
                 _ = try await blog.accounts.setStanding(standing, of: "bob", by: alice)
             }
-            #expect(test.deeds.take() == [.changeProfile(of: "bob"), .suspend("bob"), .undo(.suspend("bob"))])
+            #expect(test.deeds.take() == Array(repeating: .changeProfile(of: "bob"), count: 3))
         }
     }
 }

@@ -90,7 +90,7 @@ struct QuoteTests {
             try await blog.relationships.relate("bob", .block, true, as: carol)
             _ = test.deeds.take()
             for _ in 1...2 { try await blog.posts.withdraw(from: quote, as: bob) }
-            #expect(test.deeds.take() == [.withdrawQuote(quote)])
+            #expect(test.deeds.take() == [.add(.withdrawnQuote(by: "bob", post: quote.rawValue, of: post.rawValue))])
             try await blog.relationships.relate("bob", .block, false, as: carol)
             try await expect([], .revoked)
             let content = try await blog.timelines.status(quote, for: nil).original.post

@@ -11,7 +11,7 @@ extension AccountService {
         let account = try await pictures.holding(added, of: user) {
             try await change(
                 user.name, as: user, atLeast: .user, asking: PictureService.steps(toShow: added, by: user.name),
-                telling: .changeProfile(of: user.name)
+                federating: { .changeProfile(of: user.name, $0) }
             ) { account in
                 old = account.profile
                 account.profile.change(from: user.account.profile, to: profile)
@@ -28,34 +28,28 @@ extension AccountService {
     /// Changes an account, unless somebody else changes it at the same time.
     /// - Parameters:
     ///   - steps: further steps that must succeed in the same transaction.
+    ///   - action: makes the public action from the step that reads the account.
     ///   - body: changes the account and returns the step that logs it, if any.
     func change(
         _ name: AccountName, as user: SignedInUser, atLeast role: Account.Role, asking steps: [Transaction.Step] = [],
-        telling deed: LocalAction, _ body: (inout Account) -> Transaction.Step?
+        federating action: (LocalAction.Step) -> LocalAction, _ body: (inout Account) -> Transaction.Step?
     ) async throws -> Account {
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         var changed = account
         let note = body(&changed)
-        let template = Template(account.fields.map { .literal($0) })
-        let rest = steps + [note].compactMap { $0 }
+        var transaction: BlogTransaction
+        // A transaction cannot find the same tuple twice, so it must read the user's own account only once.
+        if account.name == user.name {
+            guard user.role >= role, account.role >= role else { throw BlogError.needs(role) }
+            transaction = BlogTransaction(for: user)
+        } else {
+            transaction = try BlogTransaction(for: user, atLeast: role)
+        }
+        let found = transaction.replace(Template(exactly: account.fields), in: BlogSpaces.accounts, with: changed.fields)
+        transaction.add(contentsOf: steps + [note].compactMap { $0 })
+        transaction.federate(action(found))
         do {
-            // A transaction cannot find the same tuple twice, so it must read the user's own account only once.
-            if account.name == user.name {
-                guard user.role >= role, account.role >= role else { throw BlogError.needs(role) }
-                let own: [Transaction.Step] = [
-                    .read(space: BlogSpaces.accounts, .init(template)), .replace(step: 1, .init(changed.fields)),
-                ]
-                let results = try await database.act(
-                    if: BlogDatabase.isSignedIn(user), own + rest, telling: deed)
-                if results == nil { throw BlogError.signedOut }
-            } else {
-                // Steps 0 and 1 are the session's guard and the check of the user's account.
-                _ = try await database.act(
-                    as: user, atLeast: role,
-                    [.read(space: BlogSpaces.accounts, .init(template)), .replace(step: 2, .init(changed.fields))]
-                        + rest,
-                    telling: deed)
-            }
+            try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed {
             throw BlogError(.conflict, "This account has just been changed. Check it and try again.")
         }
@@ -69,7 +63,7 @@ extension AccountService {
         _ role: Account.Role, of name: AccountName, by user: SignedInUser
     ) async throws -> (account: Account, ended: Revocation) {
         try user.checkIsNot(name)
-        let account = try await change(name, as: user, atLeast: .admin, telling: .nothing) { account in
+        let account = try await change(name, as: user, atLeast: .admin, federating: { _ in .nothing }) { account in
             account.role = role
             return .auditEntry("role", user.name, account.name, role.rawValue)
         }
@@ -96,9 +90,8 @@ extension AccountService {
         }
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         try user.checkMayModerate(account)
-        let deed = LocalAction.suspend(account.name)
         let changed = try await change(
-            name, as: user, atLeast: .moderator, asking: steps, telling: standing == .active ? .undo(deed) : deed
+            name, as: user, atLeast: .moderator, asking: steps, federating: { .changeProfile(of: account.name, $0) }
         ) { account in
             account.standing = standing
             guard standing == .suspended else { return .auditEntry("restore", user.name, account.name) }
@@ -119,17 +112,16 @@ extension AccountService {
         if let role { changed.role = role }
         if let standing { changed.standing = standing }
         let steps: [Transaction.Step] = [
-            .replace(step: 0, .init(changed.fields)),
+            .replace(.guard, with: changed.fields),
             reason.isEmpty
                 ? .auditEntry("account", who, account.name, "\(changed.role.rawValue), \(changed.standing.rawValue)")
                 : .auditEntry("suspend", who, account.name, reason),
         ]
-        let template = Template(account.fields.map { .literal($0) })
-        let deed = LocalAction.suspend(account.name)
-        let results = try await database.act(
+        let template = Template(exactly: account.fields)
+        let transaction = BlogTransaction(
             if: .read(space: BlogSpaces.accounts, .init(template)), steps,
-            telling: changed.standing == account.standing ? .nothing : changed.standing == .active ? .undo(deed) : deed)
-        guard results != nil else {
+            federating: changed.standing == account.standing ? .nothing : .changeProfile(of: account.name, .guard))
+        guard try await database.commitIfMatched(transaction) != nil else {
             throw BlogError(.conflict, "This account has just been changed. Check it and try again.")
         }
         guard changed.standing == .active else { return (changed, try await sessions.endSessions(of: account.name)) }

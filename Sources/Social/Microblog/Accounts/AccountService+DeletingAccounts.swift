@@ -18,7 +18,7 @@ extension AccountService {
         // A transaction cannot find the same tuple twice. It has already found the user's own account, so this one is another admin's.
         let other = Template.strings(nil, nil, Account.Role.admin.rawValue, Account.Standing.active.rawValue, nil)
         let steps = [proof.step] + (isAdmin ? [.read(space: BlogSpaces.accounts, .init(other))] : [])
-        _ = try await change(name, as: user, atLeast: .user, asking: steps, telling: .deleteAccount(name)) { account in
+        _ = try await change(name, as: user, atLeast: .user, asking: steps, federating: { .deleteAccount(name, $0) }) { account in
             (account.standing, account.profile) = (.deleted, Profile())
             return .auditEntry("account", name, name, "\(account.role.rawValue), \(account.standing.rawValue)")
         }
@@ -28,7 +28,7 @@ extension AccountService {
     /// Deletes an account that its owner had deleted, and that a restore brought back.
     func deleteAgain(_ name: AccountName, by user: SignedInUser) async throws {
         try user.checkIsNot(name)
-        let account = try await change(name, as: user, atLeast: .admin, telling: .deleteAccount(name)) { account in
+        let account = try await change(name, as: user, atLeast: .admin, federating: { .deleteAccount(name, $0) }) { account in
             (account.standing, account.profile) = (.deleted, Profile())
             return .auditEntry("delete account", user.name, account.name)
         }
@@ -48,7 +48,7 @@ extension AccountService {
         var deleted: [AccountName] = []
         for name in names {
             let account = try await change(
-                name, as: admin, atLeast: .admin, asking: [proof.step], telling: .deleteAccount(name)
+                name, as: admin, atLeast: .admin, asking: [proof.step], federating: { .deleteAccount(name, $0) }
             ) { account in
                 (account.standing, account.profile) = (.deleted, Profile())
                 return .auditEntry("delete account", admin.name, account.name)
@@ -71,13 +71,13 @@ extension AccountService {
         }
         var deleted = account
         (deleted.standing, deleted.profile) = (.deleted, Profile())
-        let known = Template(account.fields.map { .literal($0) })
+        let known = Template(exactly: account.fields)
         let steps: [Transaction.Step] = [
-            .replace(step: 0, .init(deleted.fields)), .auditEntry("delete account", who, account.name),
+            .replace(.guard, with: deleted.fields), .auditEntry("delete account", who, account.name),
         ]
-        let results = try await database.act(
-            if: .read(space: BlogSpaces.accounts, .init(known)), steps, telling: .deleteAccount(account.name))
-        guard results != nil else {
+        let transaction = BlogTransaction(
+            if: .read(space: BlogSpaces.accounts, .init(known)), steps, federating: .deleteAccount(account.name, .guard))
+        guard try await database.commitIfMatched(transaction) != nil else {
             throw BlogError(.conflict, "This account has just been changed. Check it and try again.")
         }
         try await sessions.endSessions(of: account.name)
@@ -115,10 +115,11 @@ extension AccountService {
         var blank = account
         blank.profile = Profile()
         guard blank != account else { return }
-        let known = Template(account.fields.map { .literal($0) })
-        _ = try await database.act(
-            if: .read(space: BlogSpaces.accounts, .init(known)), [.replace(step: 0, .init(blank.fields))],
-            telling: .nothing)
+        let known = Template(exactly: account.fields)
+        try await database.commitIfMatched(
+BlogTransaction(
+if: .read(space: BlogSpaces.accounts, .init(known)), [.replace(.guard, with: blank.fields)],
+            federating: .nothing))
     }
 
     /// This may run repeatedly, and at several servers at once. Other people's answers and mentions stay, and so do reported posts until a moderator

@@ -39,9 +39,9 @@ extension AccountService {
                 "Validation failed: You have already pinned the maximum number of posts, which is \(BlogLimits.pins)")
         }
         // Earlier servers and other programs delete posts without their pins. Remove those pins to make room.
-        try await database.act(
+        try await database.commit(
             as: user,
-            onEach: gone.map { post in
+            groups: gone.map { post in
                 let pin = PersonalRecord(.pin, by: user.name, [.id(post)])
                 return [.takeIfAny(space: pin.kind.space, .init(pin.template))]
             })

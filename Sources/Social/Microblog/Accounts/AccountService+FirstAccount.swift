@@ -64,19 +64,15 @@ extension AccountService {
         if let former, clock.time(of: former.id) + Self.turnMilliseconds < clock.now {
             _ = try await server.take(former.id, from: BlogSpaces.settings)
         }
-        let turn = Transaction.TemplateExpression(Self.turn)
-        let steps: [Transaction.Step] = [
-            .absent(space: BlogSpaces.settings, turn),
+        var transaction = BlogTransaction()
+        transaction.add(.absent(space: BlogSpaces.settings, .init(Self.turn)))
+        let turn = transaction.add(
             .write(
                 ["setting-up", "", ""].map { .string($0) }, to: BlogSpaces.settings,
-                lease: .milliseconds(Self.turnMilliseconds)),
-        ]
-        do throws(Failure) {
-            let done = try await server.run(Transaction([.init(.always, steps)])).done
-            guard case .written(let id, _)? = done?.results.last else { throw Failure(.malformed, "no turn was taken") }
-            return id
-        } catch {
-            guard error.code == .statementFailed else { throw error }
+                lease: .milliseconds(Self.turnMilliseconds)))
+        do {
+            return try await database.commit(transaction).id(of: turn)
+        } catch let failure as Failure where failure.code == .statementFailed {
             throw BlogError(
                 .conflict, "Somebody else is creating the first account right now. Look again in a minute.")
         }

@@ -18,7 +18,7 @@ extension AccountService {
             throw BlogError(.tooMany, "You have \(own.count) invitations. Revoke some of them first.")
         }
         let steps = Self.steps(of: invitation, days: days, by: user.name)
-        _ = try await database.act(as: user, atLeast: wish.role == .user ? .moderator : .admin, steps)
+        try await database.commit(BlogTransaction(for: user, atLeast: wish.role == .user ? .moderator : .admin, steps))
         return invitation
     }
 
@@ -27,7 +27,7 @@ extension AccountService {
     ) async throws -> Invitation {
         let invitation = try new(wish, days: days, by: name)
         let steps = Self.steps(of: invitation, days: days, by: name)
-        _ = try await server.run(Transaction([.init(.always, steps)]))
+        try await database.submit(BlogTransaction(steps))
         return invitation
     }
 
@@ -80,12 +80,13 @@ extension AccountService {
         do {
             // Find the invitation by its digest alone, because its count changes when somebody uses it.
             let template = Invitation.template(fields.count, digest: digest)
-            _ = try await database.act(
-                as: user, atLeast: .moderator,
+            try await database.commit(
+BlogTransaction(
+for: user, atLeast: .moderator,
                 [
                     .take(space: BlogSpaces.invitations, .init(template)),
                     .auditEntry("take invitation back", user.name, "\(id)", invitation.note),
-                ])
+                ]))
         } catch let failure as Failure where failure.code == .statementFailed { throw isOver }
     }
 
@@ -119,10 +120,10 @@ extension AccountService {
                 return (invitation.role, .take(space: BlogSpaces.invitations, .init(template)), [])
             }
             invitation.used += 1
-            let known = Template(stored.tuple.fields.map { .literal($0) })
+            let known = Template(exactly: stored.tuple.fields)
             return (
                 invitation.role, .read(space: BlogSpaces.invitations, .init(known)),
-                [.replace(step: 0, .init(invitation.fields))]
+                [.replace(.guard, with: invitation.fields)]
             )
         }
         throw BlogError(.notAllowed, "This invitation is no longer valid. Ask for a new one.")

@@ -62,13 +62,13 @@ extension AccountService {
             var folded = right
             folded[1] = .string(spelling)
             return [
-                .takeIfAny(space: BlogSpaces.topics, .init(Template(folded.map { .literal($0) }))),
+                .takeIfAny(space: BlogSpaces.topics, .init(exactly: folded)),
                 .write(folded, to: BlogSpaces.topics),
             ]
         }
         guard !steps.isEmpty else { return }
         // The guard fails if somebody has removed the right meanwhile.
-        let guarded = Transaction.Guard.read(space: BlogSpaces.topics, .init(Template(right.map { .literal($0) })))
-        _ = try await server.run(Transaction([.init(guarded, steps)]))
+        let guarded = Transaction.Guard.read(space: BlogSpaces.topics, .init(exactly: right))
+        try await database.submit(BlogTransaction(if: guarded, steps))
     }
 }

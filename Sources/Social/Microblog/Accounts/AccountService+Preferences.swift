@@ -16,6 +16,6 @@ extension AccountService {
         let steps = new.records(by: user.name).flatMap { record -> [Transaction.Step] in
             [.takeIfAny(space: record.kind.space, .init(record.template(anyLast: 1))), record.written]
         }
-        _ = try await database.act(as: user, steps)
+        try await database.commit(BlogTransaction(as: user, steps))
     }
 }

@@ -103,15 +103,14 @@ extension AccountService {
     ) async throws -> Account? {
         var account = Account(id: TupleID(0), name: name, role: role)
         let taken = Account.template(named: name)
-        let steps =
-            before + [
-                .absent(space: BlogSpaces.accounts, .init(taken)), .write(account.fields, to: BlogSpaces.accounts),
-                .write([.string(name.key)] + hash.fields, to: BlogSpaces.credentials),
-                .auditEntry("sign-up", creator, name, role.rawValue),
-            ]
+        var transaction = BlogTransaction(if: guarded, before, federating: .nothing)
+        transaction.add(.absent(space: BlogSpaces.accounts, .init(taken)))
+        let written = transaction.add(.write(account.fields, to: BlogSpaces.accounts))
+        transaction.add(.write([.string(name.key)] + hash.fields, to: BlogSpaces.credentials))
+        transaction.add(.auditEntry("sign-up", creator, name, role.rawValue))
         do {
-            guard let results = try await database.act(if: guarded, steps, telling: .nothing) else { return nil }
-            if case .written(let id, _) = results[before.count + 1] { account.id = id }
+            guard let receipt = try await database.commitIfMatched(transaction) else { return nil }
+            account.id = try receipt.id(of: written)
             return account
         } catch let failure as Failure where failure.code == .statementFailed {
             throw Self.isTaken(name)
@@ -120,11 +119,11 @@ extension AccountService {
 
     /// Sets the rule for an operator.
     package func setSignUp(_ rule: SignUpRule, by who: AccountName) async throws {
-        _ = try await server.run(Transaction([.init(.always, Self.change(to: rule, by: who))]))
+        try await database.submit(BlogTransaction(Self.change(to: rule, by: who)))
     }
 
     package func setSignUp(_ rule: SignUpRule, by user: SignedInUser) async throws {
-        _ = try await database.act(as: user, atLeast: .admin, Self.change(to: rule, by: user.name))
+        try await database.commit(BlogTransaction(for: user, atLeast: .admin, Self.change(to: rule, by: user.name)))
     }
 
     private static func change(to rule: SignUpRule, by who: AccountName) -> [Transaction.Step] {

@@ -95,7 +95,7 @@ extension SiteService {
             .takeIfAny(space: BlogSpaces.settings, .init(BackupProblem.template)),
             .write(backup.fields, to: BlogSpaces.settings),
         ]
-        _ = try await server.run(Transaction([.init(.always, steps)]))
+        try await database.submit(BlogTransaction(steps))
     }
 
     /// Corrects the record of the last backup.
@@ -105,13 +105,13 @@ extension SiteService {
         guard let stored = try await storedBackup(Backup.template, .linearizable), stored.backup == old else {
             return false
         }
-        let known = Template(stored.fields.map { .literal($0) })
+        let known = Template(exactly: stored.fields)
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(Backup.lostTemplate)),
             .write(new?.fields ?? old.lostFields, to: BlogSpaces.settings),
         ]
         let guarded = Transaction.Guard.take(space: BlogSpaces.settings, .init(known))
-        return try await server.run(Transaction([.init(guarded, steps)])).done != nil
+        return try await database.submit(BlogTransaction(if: guarded, steps)) != nil
     }
 
     package func backupProblem() async throws -> BackupProblem? {
@@ -127,6 +127,6 @@ extension SiteService {
                 [.string("backup problem"), .map(["text": .string(String(problem.text.prefix(500)))])],
                 to: BlogSpaces.settings),
         ]
-        _ = try await server.run(Transaction([.init(.always, steps)]))
+        try await database.submit(BlogTransaction(steps))
     }
 }

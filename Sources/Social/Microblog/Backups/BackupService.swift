@@ -99,12 +99,13 @@ package final class BackupService: BlogService {
             let range = BackupPlan.keptRange
             throw BlogError(.invalid, "You can keep \(range.lowerBound) to \(range.upperBound) backups.")
         }
-        _ = try await database.act(
-            as: user, atLeast: .admin,
+        try await database.commit(
+BlogTransaction(
+for: user, atLeast: .admin,
             [
                 .takeIfAny(space: BlogSpaces.settings, .init(BackupPlan.template)),
                 .write(plan.fields, to: BlogSpaces.settings), .auditEntry("backup plan", user.name, ""),
-            ])
+            ]))
     }
 
     // MARK: - Making backups
@@ -116,7 +117,7 @@ package final class BackupService: BlogService {
     /// Begins a backup for an admin. `isWorking` tells when it is over, and `SiteService.backupProblem` whether it failed.
     /// - Throws: `conflict` if this server is making one.
     package func begin(by user: SignedInUser) async throws {
-        _ = try await database.act(as: user, atLeast: .admin, [.auditEntry("backup", user.name, "")])
+        try await database.commit(BlogTransaction(for: user, atLeast: .admin, [.auditEntry("backup", user.name, "")]))
         let store = try enter()
         Task { try? await make(in: store) }
     }

@@ -57,7 +57,7 @@ extension SiteService {
             try await replace(template, by: warning.fields, for: .milliseconds(Self.warningMilliseconds))
         } else {
             let steps: [Transaction.Step] = [.takeIfAny(space: BlogSpaces.settings, .init(template))]
-            _ = try await server.run(Transaction([.init(.always, steps)]))
+            try await database.submit(BlogTransaction(steps))
         }
     }
 
@@ -73,6 +73,6 @@ extension SiteService {
             .takeIfAny(space: BlogSpaces.settings, .init(template)),
             .write(fields, to: BlogSpaces.settings, lease: lease),
         ]
-        _ = try await server.run(Transaction([.init(.always, steps)]))
+        try await database.submit(BlogTransaction(steps))
     }
 }

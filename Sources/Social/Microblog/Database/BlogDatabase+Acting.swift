@@ -2,55 +2,44 @@ import TupleSpace
 
 /// Transactions in the names of users, and reads that must not be behind the cluster.
 extension BlogDatabase {
-    /// Runs a transaction, and waits until this server's index has applied it. All public actions go through here.
-    /// - Parameters:
-    ///   - credential: the rights with which it runs. Most transactions of the server itself are checked by their guard.
-    ///   - deed: must be set if the steps change posts, relations or accounts. Other servers learn of it by the same transaction.
-    ///   - person: the user who acts; nil if the deed names them.
-    /// - Returns: the result of each step; nil if the guard found nothing.
-    func act(
-        as credential: Credential = .user(BlogSpaces.server), if guarded: Transaction.Guard,
-        _ steps: [Transaction.Step], telling deed: LocalAction? = nil, by person: AccountName? = nil,
-        key: IdempotencyKey? = nil
-    ) async throws -> [Reply]? {
-        let store = store.acting(as: credential)
-        let acts = try await self.steps(telling: deed, in: steps, by: person, as: credential)
-        let (done, position) = try await LocalAction.$current.withValue(deed) {
-            try await store.run(Transaction([.init(guarded, steps + acts)]), key: key)
+    /// Runs all steps or none, and waits until this server's index has applied them.
+    /// - Throws: `signedOut` if the guard, which is usually the user's session, finds nothing.
+    @discardableResult
+    func commit(_ transaction: BlogTransaction, key: IdempotencyKey? = nil) async throws -> BlogTransaction.Receipt {
+        guard let receipt = try await commitIfMatched(transaction, key: key) else { throw BlogError.signedOut }
+        return receipt
+    }
+
+    /// Like `commit`, but returns nil if the guard finds nothing.
+    @discardableResult
+    func commitIfMatched(
+        _ transaction: BlogTransaction, key: IdempotencyKey? = nil
+    ) async throws -> BlogTransaction.Receipt? {
+        guard let receipt = try await submit(transaction, key: key) else { return nil }
+        await index.wait(for: receipt.position)
+        return receipt
+    }
+
+    /// Runs a transaction together with its outbox entries, and does not wait for the index.
+    /// - Returns: nil if the guard finds nothing.
+    @discardableResult
+    func submit(
+        _ transaction: BlogTransaction, key: IdempotencyKey? = nil
+    ) async throws(Failure) -> BlogTransaction.Receipt? {
+        let steps = try await transaction.steps + outboxSteps(for: transaction)
+        let store = store.acting(as: transaction.credential)
+        let whole = Transaction([.init(transaction.guarded, steps)])
+        // A task-local value cannot pass a typed error on, so the error travels as a result.
+        let outcome = await LocalAction.$current.withValue(transaction.action) {
+            () async -> Result<BlogTransaction.Receipt?, Failure> in
+            do throws(Failure) {
+                let (done, position) = try await store.run(whole, key: key)
+                return .success(done.map { BlogTransaction.Receipt(results: $0.results, position: position) })
+            } catch {
+                return .failure(error)
+            }
         }
-        guard let results = done?.results.dropFirst().prefix(steps.count) else { return nil }
-        await index.wait(for: position)
-        return Array(results)
-    }
-
-    /// Runs all steps or none, and only if the user is still signed in.
-    /// - guarded: replaces the check of the user's session.
-    /// - Returns: the result of each step.
-    func act(
-        as user: SignedInUser, _ steps: [Transaction.Step], telling deed: LocalAction? = nil,
-        key: IdempotencyKey? = nil, authorizedBy guarded: Transaction.Guard? = nil
-    ) async throws -> [Reply] {
-        let results = try await act(
-            as: .user(user.name.text), if: guarded ?? Self.isSignedIn(user), steps, telling: deed, by: user.name,
-            key: key)
-        guard let results else { throw BlogError.signedOut }
-        return results
-    }
-
-    /// Runs the steps as the server, if the user is still signed in and the account is still active and has the role.
-    /// - steps: the first of them is step 2 of the transaction.
-    /// - guarded: replaces the check of the user's session.
-    func act(
-        as user: SignedInUser, atLeast role: Account.Role, _ steps: [Transaction.Step],
-        telling deed: LocalAction? = nil, key: IdempotencyKey? = nil, authorizedBy guarded: Transaction.Guard? = nil
-    ) async throws -> [Reply] {
-        guard user.role >= role else { throw BlogError.needs(role) }
-        let account = Account.template(of: user.account, as: role > .user ? user.account.role : nil)
-        let results = try await act(
-            if: guarded ?? Self.isSignedIn(user), [.read(space: BlogSpaces.accounts, .init(account))] + steps,
-            telling: deed, by: user.name, key: key)
-        guard let results else { throw BlogError.signedOut }
-        return Array(results.dropFirst())
+        return try outcome.get()
     }
 
     /// A guard that finds the user's session, if it still exists.

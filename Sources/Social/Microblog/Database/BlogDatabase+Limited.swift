@@ -41,7 +41,7 @@ extension BlogDatabase {
             .write(["limited", "closed"].map { .string($0) }, to: BlogSpaces.settings),
         ]
         do throws(Failure) {
-            _ = try await server.run(Transaction([.init(.always, steps)]))
+            try await submit(BlogTransaction(steps))
         } catch {
             guard error.code == .statementFailed else { throw error }
         }

@@ -15,23 +15,23 @@ protocol ChangeableRecord: Sendable {
 extension BlogDatabase {
     /// - Returns: the record's id.
     func add(_ record: PersonalRecord, as user: SignedInUser) async throws -> TupleID {
-        guard case .written(let id, _)? = try await act(as: user, [record.written], telling: .nothing).last else {
-            throw Self.notKept
-        }
-        return id
+        var transaction = BlogTransaction(as: user, federating: .nothing)
+        let written = transaction.add(record.written)
+        return try await commit(transaction).id(of: written)
     }
 
     /// Adds or deletes a record. Adding it twice leaves one.
     func set(_ record: PersonalRecord, _ isSet: Bool, as user: SignedInUser) async throws {
         guard isSet else {
-            _ = try await act(
-                as: user, [.takeIfAny(space: record.kind.space, .init(record.template))], telling: .nothing)
+            try await commit(
+BlogTransaction(as: user, [.takeIfAny(space: record.kind.space, .init(record.template))], federating: .nothing))
             return
         }
         do {
-            _ = try await act(
-                as: user, [.absent(space: record.kind.space, .init(record.template)), record.written],
-                telling: .nothing)
+            try await commit(
+BlogTransaction(
+as: user, [.absent(space: record.kind.space, .init(record.template)), record.written],
+                federating: .nothing))
         } catch let failure as Failure where failure.code == .statementFailed {}
     }
 
@@ -40,15 +40,15 @@ extension BlogDatabase {
     ///   - former: finds the former record.
     func keep(_ record: PersonalRecord?, inPlaceOf former: Template, as user: SignedInUser) async throws {
         let taken = Transaction.Step.takeIfAny(space: BlogSpaces.own, .init(former))
-        _ = try await act(as: user, [taken] + [record?.written].compactMap { $0 })
+        try await commit(BlogTransaction(as: user, [taken] + [record?.written].compactMap { $0 }))
     }
 
     /// Runs all groups of steps, with as many groups in one transaction as it has room for.
-    func act(as user: SignedInUser, onEach steps: [[Transaction.Step]]) async throws {
+    func commit(as user: SignedInUser, groups steps: [[Transaction.Step]]) async throws {
         var rest = steps[...]
         while let first = rest.first {
             let count = max(1, Limits.steps / max(1, first.count))
-            _ = try await act(as: user, rest.prefix(count).flatMap { $0 }, telling: .nothing)
+            try await commit(BlogTransaction(as: user, rest.prefix(count).flatMap { $0 }, federating: .nothing))
             rest = rest.dropFirst(count)
         }
     }
@@ -58,30 +58,32 @@ extension BlogDatabase {
     func change<Thing: ChangeableRecord>(
         _ id: TupleID, as user: SignedInUser, _ body: (inout Thing) throws -> Void
     ) async throws -> Thing {
-        try await act(as: user, on: id) { record, thing in
+        try await update(id, as: user) { record, thing, transaction in
             try body(&thing)
             try thing.check(by: user.name, in: index)
             let new = thing.record(by: user.name)
-            guard new != record else { return [] }
-            return [.read(space: record.kind.space, .init(record.template)), .replace(step: 1, .init(new.fields))]
+            if new != record { transaction.replace(record.template, in: record.kind.space, with: new.fields) }
         }
     }
 
     /// - Returns: the deleted record.
     @discardableResult
     func delete<Thing: ChangeableRecord>(_: Thing.Type, _ id: TupleID, as user: SignedInUser) async throws -> Thing {
-        try await act(as: user, on: id) { record, _ in [.take(space: record.kind.space, .init(record.template))] }
+        try await update(id, as: user) { record, _, transaction in
+            transaction.add(.take(space: record.kind.space, .init(record.template)))
+        }
     }
 
-    /// - steps: returns steps that fail if the record has changed. Then it is called again with the new record.
-    private func act<Thing: ChangeableRecord>(
-        as user: SignedInUser, on id: TupleID, _ steps: (PersonalRecord, inout Thing) throws -> [Transaction.Step]
+    /// - build: adds steps that fail if the record has changed. Then it is called again with the new record.
+    private func update<Thing: ChangeableRecord>(
+        _ id: TupleID, as user: SignedInUser, _ build: (PersonalRecord, inout Thing, inout BlogTransaction) throws -> Void
     ) async throws -> Thing {
         for _ in 0..<8 {
             var (record, thing): (PersonalRecord, Thing) = try await kept(id, of: user)
-            let steps = try steps(record, &thing)
+            var transaction = BlogTransaction(as: user, federating: .nothing)
+            try build(record, &thing, &transaction)
             do {
-                if !steps.isEmpty { _ = try await act(as: user, steps, telling: .nothing) }
+                if !transaction.steps.isEmpty { try await commit(transaction) }
                 return thing
             } catch let failure as Failure where failure.code == .statementFailed { continue }
         }
@@ -105,35 +107,45 @@ extension BlogDatabase {
     // MARK: - Facts
 
     /// Adds or deletes a fact. Adding it twice leaves one.
-    /// - deed: what others learn when the fact is added; nil for a fact that only its user sees.
     /// - more: further steps that are done only if the fact is new.
     /// - lease: the time after which a new fact ends.
     /// - Returns: the id of the fact's tuple, if the fact is set now.
     @discardableResult
     func set(
-        _ fact: Fact, _ isSet: Bool, as user: SignedInUser, telling deed: LocalAction? = nil,
-        with more: [Transaction.Step] = [], lease: Timeout = .forever
+        _ fact: Fact, _ isSet: Bool, as user: SignedInUser, with more: [Transaction.Step] = [], lease: Timeout = .forever
     ) async throws -> TupleID? {
         let template = Transaction.TemplateExpression(fact.template)
+        var transaction = BlogTransaction(as: user, federating: .nothing)
         guard isSet else {
+            let taken = transaction.add(.take(space: fact.space, template))
+            if fact.isFederated { transaction.federate(.remove(fact, taken)) }
             do {
-                _ = try await act(as: user, [.take(space: fact.space, template)], telling: deed.map { .undo($0) })
+                try await commit(transaction)
             } catch let failure as Failure where failure.code == .statementFailed {
                 // There was no such fact, so nobody learns that it was undone.
             }
             return nil
         }
+        transaction.add(.absent(space: fact.space, template))
+        let written = transaction.add(.write(fact.fields, to: fact.space, lease: lease))
+        transaction.add(contentsOf: more)
+        if fact.isFederated { transaction.federate(.add(fact, written)) }
         do {
-            let steps: [Transaction.Step] = [
-                .absent(space: fact.space, template), .write(fact.fields, to: fact.space, lease: lease),
-            ]
-            let results = try await act(as: user, steps + more, telling: deed)
-            guard results.count > 1, case .written(let id, _) = results[1] else { return nil }
-            return id
+            return try await commit(transaction).id(of: written)
         } catch let failure as Failure where failure.code == .statementFailed {
             return try await store.acting(as: .user(user.name.text)).read(
                 fact.template, from: fact.space, timeout: .none, consistency: .local
             ).tuple?.id
+        }
+    }
+}
+
+extension Fact {
+    /// Whether the fact is a public action. The outbox decides who learns of it.
+    fileprivate var isFederated: Bool {
+        switch self {
+        case .boost, .favourite, .follow, .block, .withdrawnQuote: true
+        default: false
         }
     }
 }

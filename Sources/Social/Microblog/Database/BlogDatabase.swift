@@ -41,7 +41,7 @@ package final class BlogDatabase: Sendable {
             .write([.string("secret"), .bytes(Secret.bytes())], to: BlogSpaces.settings),
         ]
         do {
-            _ = try await act(if: .always, steps)
+            try await commit(BlogTransaction(steps))
         } catch let failure as Failure where failure.code == .statementFailed {
             // Another server wrote the secret first.
         }

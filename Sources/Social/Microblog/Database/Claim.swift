@@ -83,14 +83,14 @@ package struct Claim: Sendable {
     /// Gives the work up, so that any server can claim it again.
     package func release() async throws(Failure) {
         let steps: [Transaction.Step] = [.takeIfAny(space: space, .init(own))]
-        _ = try await database.server.run(Transaction([.init(.always, steps)]))
+        try await database.submit(BlogTransaction(steps))
     }
 
     /// Ends the claim of any server.
     var removal: Transaction.Step { .takeIfAny(space: space, .init(template)) }
 
     /// Finds the claim only if this server has it.
-    private var own: Template { Template(fields(.claimed).map { .literal($0) }) }
+    private var own: Template { Template(exactly: fields(.claimed)) }
     private var isOurs: Transaction.Guard { .take(space: space, .init(own)) }
 
     private func write(
@@ -98,7 +98,7 @@ package struct Claim: Sendable {
     ) async throws(Failure) -> Bool {
         let lease = Timeout.milliseconds(UInt64(lease / .milliseconds(1)))
         let steps = before + [.write(fields(state), to: space, lease: lease)]
-        return try await database.server.run(Transaction([.init(guarded, steps)])).done != nil
+        return try await database.submit(BlogTransaction(if: guarded, steps)) != nil
     }
 
     /// - Returns: false if there is a claim already.

@@ -107,5 +107,5 @@ package enum Fact: Equatable, Sendable {
         }
     }
 
-    var template: Template { Template(fields.map { .literal($0) }) }
+    var template: Template { Template(exactly: fields) }
 }

@@ -1,30 +1,32 @@
 import TupleSpace
 
-/// What a transaction does in public. If federation is on, the same transaction tells other servers: see `BlogIndex.State.acts`.
+/// The public effect of a transaction. `BlogIndex.State.outboxSteps` turns it into outbox entries.
 indirect enum LocalAction: Equatable, Sendable {
-    /// The transaction changes public data, but people elsewhere need not learn of it.
+    typealias Step = BlogTransaction.StepReference
+
+    /// The transaction changes public data, but remote instances need not learn of it.
     case nothing
-    /// The id of a new post may be known only within the transaction.
-    case post(Transaction.Field)
-    case edit(TupleID)
+    /// A new post, and the step that writes it.
+    case post(Post, Step)
+    /// `newVersion` is set if the transaction writes a limited post, whose audience may have changed.
+    case edit(TupleID, newVersion: Post?)
     /// Moderators delete posts of others, too, so this names the author.
     case delete(TupleID, by: AccountName)
-    case like(TupleID)
-    case boost(TupleID)
-    /// The author of a quoted post withdraws it from this quote.
-    case withdrawQuote(TupleID)
-    case follow(AccountName)
-    case removeFollower(AccountName)
-    /// The user accepts somebody who asked to follow them.
-    case acceptFollower(AccountName)
-    /// The user has moved to another account.
-    case move
-    case block(AccountName)
-    case changeProfile(of: AccountName)
-    case suspend(AccountName)
-    case deleteAccount(AccountName)
-    case undo(LocalAction)
+    /// The deletion of a post is undone.
+    case restore(TupleID, by: AccountName)
+    /// A fact such as a like, boost, follow or block, and the step that writes it.
+    case add(Fact, Step)
+    /// The end of such a fact, and the step that takes it.
+    case remove(Fact, Step)
+    /// The user accepts a follow request, which the step reads.
+    case acceptFollower(AccountName, Step)
+    /// The user has moved to another account. The step writes the record of that.
+    case move(Step)
+    /// A profile or standing has changed. The step reads the account; it is nil if the account's tuple stays as it is.
+    case changeProfile(of: AccountName, Step?)
+    /// The step reads the account.
+    case deleteAccount(AccountName, Step)
 
-    /// The deed of the transaction that this task runs; nil if the caller named none. A store in the tests reads it.
+    /// The action of the transaction that this task runs; nil if the caller named none. A store in the tests reads it.
     @TaskLocal static var current: LocalAction?
 }

@@ -24,6 +24,9 @@ extension [Value.MapEntry] {
 }
 
 extension Template {
+    /// Matches only tuples with these fields.
+    init(exactly fields: [Value]) { self.init(fields.map { .literal($0) }) }
+
     /// Matches these strings, and anything in place of nil.
     static func strings(_ fields: String?...) -> Template {
         Template(fields.map { $0.map { .literal(.string($0)) } ?? .any })
@@ -36,6 +39,7 @@ extension Transaction.TupleExpression {
 
 extension Transaction.TemplateExpression {
     init(_ template: Template) { self.init(template.fields.map { .plain($0) }) }
+    init(exactly fields: [Value]) { self.init(Template(exactly: fields)) }
 }
 
 extension Transaction.Step {

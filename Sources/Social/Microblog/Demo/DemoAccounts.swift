@@ -42,7 +42,7 @@ package struct DemoAccounts: BlogService {
         let steps =
             AccountService.beforeFirstAccount + [.absent(space: space, .init(template)), .write(fields, to: space)]
         do {
-            _ = try await database.act(if: .always, steps, telling: .nothing)
+            try await database.commit(BlogTransaction(steps, federating: .nothing))
         } catch let failure as Failure where failure.code == .statementFailed {
             // The reads below tell which condition failed.
         }

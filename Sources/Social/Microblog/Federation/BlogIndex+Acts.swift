@@ -50,73 +50,64 @@ extension BlogIndex.State {
         return topicRights.privateSince(topic).map { written < $0 } ?? true
     }
 
-    /// The steps that tell other servers what a transaction does.
+    /// The steps that write the outbox entries for an action.
     /// - Parameters:
-    ///   - steps: those of the transaction so far.
-    ///   - person: who acts; nil if only the deed names somebody.
+    ///   - person: the user who acts; nil if only the action names somebody.
     ///   - isByServer: whether the transaction runs with a server's rights.
-    func acts(
-        telling deed: LocalAction, in steps: [Transaction.Step], by person: AccountName?, isByServer: Bool
-    ) -> [Transaction.Step] {
-        func act(_ action: OutboxEntry.Action, by name: AccountName? = nil, on id: TupleID? = nil) -> OutboxEntry {
+    func outboxSteps(for action: LocalAction, by person: AccountName?, isByServer: Bool) -> [Transaction.Step] {
+        func makeEntry(_ action: OutboxEntry.Action, by name: AccountName? = nil, on id: TupleID? = nil) -> OutboxEntry {
             OutboxEntry(
                 action, by: (name ?? person)?.text ?? "", isByServer: isByServer, object: id?.rawValue ?? 0)
         }
-        func profile(of name: AccountName) -> OutboxEntry { act(.profile, by: name, on: accounts[name.key]?.id) }
-        // The account's tuple, which the transaction replaces.
-        let account = steps.lazy.compactMap { step -> Transaction.Field? in
-            if case .replace(let number, _) = step { .id(ofStep: number) } else { nil }
-        }.first
-        switch deed {
-        case .changeProfile(let name), .suspend(let name), .undo(.suspend(let name)):
-            return [profile(of: name).step(object: account)]
-        case .deleteAccount(let name): return [act(.deleteAccount, by: name).step(object: account)]
+        func profile(of name: AccountName) -> OutboxEntry { makeEntry(.profile, by: name, on: accounts[name.key]?.id) }
+        switch action {
+        case .nothing: return []
+        case .changeProfile(let name, let account): return [profile(of: name).step(object: account?.id)]
+        case .deleteAccount(let name, let account): return [makeEntry(.deleteAccount, by: name).step(object: account.id)]
         case .delete(let id, let author):
             guard mayBeElsewhere(id.rawValue) else { return [] }
-            var act = act(.deleting, by: author, on: id)
+            var entry = makeEntry(.deleting, by: author, on: id)
             // Nobody else may learn that there was such a post. Its id tells when it was written.
             if let visibility = limited.visibility(of: id.rawValue), visibility.isClosed {
-                act.to = peopleElsewhere(whoHave: id.rawValue).map(\.text)
-                act.isForFollowers = visibility == .private
-                if act.to.isEmpty, !act.isForFollowers { return [] }
+                entry.to = peopleElsewhere(whoHave: id.rawValue).map(\.text)
+                entry.isForFollowers = visibility == .private
+                if entry.to.isEmpty, !entry.isForFollowers { return [] }
             }
-            return [act.step()]
-        case .undo(.delete(let id, let author)): return [Self.endOfDeletion(of: id, by: author)]
-        case _ where person == nil: return []
-        case .post(let id): return mayLeave(Post(writtenAt: id, by: steps)) ? [act(.post).step(object: id)] : []
-        case .edit(let id):
-            // An edit may be the first to mention somebody elsewhere.
-            let isSent = isSent(id.rawValue) || steps.contains { mayLeave($0.newVersion(ofPostBy: person)) }
-            return isSent ? [act(.edit, on: id).step()] : []
-        case .acceptFollower(let name):
-            guard name.isRemote, let person, let follow = Fact.follow(by: name, person).place(in: steps) else {
-                return []
-            }
-            var act = act(.accept)
-            (act.to, act.uri) = ([name.text], federation.followers[person]?[name]?.id)
-            return [act.step(object: .id(ofStep: follow))]
-        case .move:
-            guard let person, let record = PersonalRecord.Kind.successor.place(in: steps) else { return [] }
-            return [profile(of: person).step(), act(.move).step(object: .id(ofStep: record))]
-        case .like, .boost, .block, .follow, .removeFollower, .undo(.like), .undo(.boost), .undo(.block),
-            .undo(.follow):
-            guard let (number, fact) = Fact.first(in: steps), let action = action(of: fact, deed) else { return [] }
-            var act = act(action)
-            var more: [Transaction.Step] = []
-            switch fact {
-            case .favourite(_, let post, _), .boost(_, let post, _): act.post = post
-            case .block(_, let other): act.to = [other.text]
-            case .follow(person, let other): act.to = [other.text]
-            case .follow(let follower, let name):
-                (act.to, act.uri) = ([follower.text], federation.followers[name]?[follower]?.id)
-                let record = RemoteFollow.template(of: name.text, by: follower.text)
-                more.append(.takeIfAny(space: FederationSpaces.people, .init(record)))
-            default: return []
-            }
-            return [act.step(object: .id(ofStep: number))] + more
-        // Other servers do not know who may quote a post.
-        case .nothing, .withdrawQuote, .undo: return []
+            return [entry.step()]
+        case .restore(let id, let author): return [Self.endOfDeletion(of: id, by: author)]
+        case .post(let post, let written): return mayLeave(post) ? [makeEntry(.post).step(object: written.id)] : []
+        case .edit(let id, let newVersion):
+            // An edit may be the first to mention a remote user.
+            return isSent(id.rawValue) || mayLeave(newVersion) ? [makeEntry(.edit, on: id).step()] : []
+        case .acceptFollower(let name, let follow):
+            guard name.isRemote, let person else { return [] }
+            var entry = makeEntry(.accept)
+            (entry.to, entry.uri) = ([name.text], federation.followers[person]?[name]?.id)
+            return [entry.step(object: follow.id)]
+        case .move(let record):
+            guard let person else { return [] }
+            return [profile(of: person).step(), makeEntry(.move).step(object: record.id)]
+        case .add(let fact, let step):
+            return self.action(of: fact, isUndone: false).map { steps(toSend: makeEntry($0), about: fact, step) } ?? []
+        case .remove(let fact, let step):
+            return self.action(of: fact, isUndone: true).map { steps(toSend: makeEntry($0), about: fact, step) } ?? []
         }
+    }
+
+    /// Addresses the entry for a fact that `step` writes or takes.
+    private func steps(toSend entry: OutboxEntry, about fact: Fact, _ step: LocalAction.Step) -> [Transaction.Step] {
+        var entry = entry
+        var more: [Transaction.Step] = []
+        switch fact {
+        case .favourite(_, let post, _), .boost(_, let post, _): entry.post = post
+        case .follow(let follower, let name) where follower.isRemote:
+            (entry.to, entry.uri) = ([follower.text], federation.followers[name]?[follower]?.id)
+            let record = RemoteFollow.template(of: name.text, by: follower.text)
+            more.append(.takeIfAny(space: FederationSpaces.people, .init(record)))
+        case .block(_, let other), .follow(_, let other): entry.to = [other.text]
+        default: return []
+        }
+        return [entry.step(object: step.id)] + more
     }
 
     /// Whether other servers learn of a new post.
@@ -131,9 +122,7 @@ extension BlogIndex.State {
     }
 
     /// The action that tells of a fact; nil if nobody elsewhere needs to know.
-    /// - deed: says whether the fact is set or taken.
-    private func action(of fact: Fact, _ deed: LocalAction) -> OutboxEntry.Action? {
-        let isUndone = if case .undo = deed { true } else { false }
+    private func action(of fact: Fact, isUndone: Bool) -> OutboxEntry.Action? {
         switch fact {
         case .favourite(_, _, let author): return author.isRemote ? isUndone ? .undoLike : .like : nil
         case .boost(_, let post, _):
@@ -157,87 +146,12 @@ extension BlogIndex.State {
     }
 }
 
-extension Post {
-    /// The post that a transaction writes.
-    /// - id: refers to the step with the post's tuple.
-    fileprivate init?(writtenAt id: Transaction.Field, by steps: [Transaction.Step]) {
-        guard case .id(let number) = id, steps.indices.contains(number - 1),
-            case .write(let space, _, _) = steps[number - 1], let values = steps[number - 1].values
-        else { return nil }
-        self.init(StoredTuple(id: TupleID(0), tuple: Tuple(values)), in: space)
-    }
-}
-
-extension Fact {
-    /// The first fact that a transaction writes or takes, with the number of the step.
-    fileprivate static func first(in steps: [Transaction.Step]) -> (number: Int, fact: Fact)? {
-        for (place, step) in steps.enumerated() {
-            if let fact = step.values.flatMap({ Fact($0) }) { return (place + 1, fact) }
-        }
-        return nil
-    }
-}
-
-extension Fact {
-    /// The number of the step that reads this fact.
-    fileprivate func place(in steps: [Transaction.Step]) -> Int? {
-        let template = Transaction.TemplateExpression(self.template)
-        return steps.firstIndex { if case .read(_, template) = $0 { true } else { false } }.map { $0 + 1 }
-    }
-}
-
-extension PersonalRecord.Kind {
-    /// The number of the step that writes a record of this kind.
-    fileprivate func place(in steps: [Transaction.Step]) -> Int? {
-        steps.firstIndex { step in
-            if case .write(space, let tuple, _) = step {
-                tuple.fields.first == .value(.string(rawValue))
-            } else {
-                false
-            }
-        }.map { $0 + 1 }
-    }
-}
-
-extension Transaction.Step {
-    /// The limited post by this person that the step puts in the place of its former version; nil for other steps.
-    fileprivate func newVersion(ofPostBy name: AccountName?) -> Post? {
-        let tuple: Transaction.TupleExpression
-        switch self {
-        case .replace(_, let new), .write(BlogSpaces.limited, let new, _): tuple = new
-        default: return nil
-        }
-        let values = tuple.fields.compactMap { if case .value(let value) = $0 { value } else { nil } }
-        guard values.count == tuple.fields.count else { return nil }
-        let post = Post(StoredTuple(id: TupleID(0), tuple: Tuple(values)), in: BlogSpaces.limited)
-        return post?.user == name ? post : nil
-    }
-
-    /// The values that the step writes or takes; nil for other steps, and if only the transaction knows the values.
-    fileprivate var values: [Value]? {
-        switch self {
-        case .write(_, let tuple, _):
-            let values = tuple.fields.compactMap { if case .value(let value) = $0 { value } else { nil } }
-            return values.count == tuple.fields.count ? values : nil
-        case .take(_, let template):
-            let values = template.fields.compactMap { field -> Value? in
-                if case .plain(.literal(let value)) = field { value } else { nil }
-            }
-            return values.count == template.fields.count ? values : nil
-        default: return nil
-        }
-    }
-}
-
 extension BlogDatabase {
-    /// The steps that tell other servers what a transaction does. There are none unless federation is on.
-    /// - Parameters: see `BlogIndex.State.acts`.
-    func steps(
-        telling deed: LocalAction?, in steps: [Transaction.Step], by person: AccountName?, as credential: Credential
-    ) async throws(Failure) -> [Transaction.Step] {
-        guard let deed, deed != .nothing, try await isFederated() else { return [] }
-        let isByServer = credential == .user(BlogSpaces.server)
-        return index.read { $0.acts(telling: deed, in: steps, by: person, isByServer: isByServer) }
+    /// The steps that write a transaction's outbox entries. There are none unless federation is on.
+    func outboxSteps(for transaction: BlogTransaction) async throws(Failure) -> [Transaction.Step] {
+        guard let action = transaction.action, action != .nothing, try await isFederated() else { return [] }
+        let isByServer = transaction.credential == .user(BlogSpaces.server)
+        return index.read { $0.outboxSteps(for: action, by: transaction.user, isByServer: isByServer) }
     }
 
     private func isFederated() async throws(Failure) -> Bool {
@@ -256,8 +170,8 @@ extension BlogDatabase {
     }
 
     /// Tells other servers of an action that was finished after its transaction. They may have received the former state.
-    func tellAgain(_ deed: LocalAction, as user: SignedInUser) async throws {
-        let steps = try await steps(telling: deed, in: [], by: user.name, as: .user(BlogSpaces.server))
-        if !steps.isEmpty { _ = try await server.run(Transaction([.init(.always, steps)])) }
+    func federateAgain(_ action: LocalAction, as user: SignedInUser) async throws {
+        let steps = try await outboxSteps(for: BlogTransaction(for: user, federating: action))
+        if !steps.isEmpty { try await submit(BlogTransaction(steps)) }
     }
 }

@@ -20,7 +20,7 @@ extension FederationService {
             var steps: [Transaction.Step] = []
             if let next {
                 let rest = PersonalRecord(record.kind, by: record.by, [.id(next.rawValue)])
-                steps.append(.replace(step: 0, .init(rest.fields)))
+                steps.append(.replace(.guard, with: rest.fields))
             }
             for follow in follows {
                 guard let follower = follow.tuple.fields[1].name, follower.isRemote else { continue }
@@ -32,9 +32,10 @@ extension FederationService {
                 steps.append(accept.step())
             }
             // If another server was first, the guard finds nothing.
-            _ = try await database.act(
-                if: next == nil ? .take(space: BlogSpaces.own, known) : .read(space: BlogSpaces.own, known), steps,
-                telling: .nothing)
+            try await database.commitIfMatched(
+BlogTransaction(
+if: next == nil ? .take(space: BlogSpaces.own, known) : .read(space: BlogSpaces.own, known), steps,
+                federating: .nothing))
         }
     }
 }

@@ -64,9 +64,9 @@ extension FederationService {
         else { return }
         var named = setting
         named.cluster = place.cluster
-        let known = Template(setting.fields.map { .literal($0) })
-        _ = try await database.act(
-            if: .read(space: BlogSpaces.settings, .init(known)), [.replace(step: 0, .init(named.fields))])
+        let known = Template(exactly: setting.fields)
+        try await database.commitIfMatched(
+BlogTransaction(if: .read(space: BlogSpaces.settings, .init(known)), [.replace(.guard, with: named.fields)]))
     }
 
     /// The cluster's key; nil until a server has made it, and in builds without TLS.
@@ -92,12 +92,12 @@ extension FederationService {
         guard let key = try await thread.run({ SigningKey.make() }) else { return }
         let sealed = key.sealed(try await database.clusterSecret())
         do {
-            _ = try await database.act(
-                if: .always,
-                [
+            try await database.commit(
+BlogTransaction(
+[
                     .absent(space: BlogSpaces.settings, .init(Self.keyTemplate)),
                     .write([.string("federation key"), .bytes(sealed)], to: BlogSpaces.settings),
-                ])
+                ]))
         } catch let failure as Failure where failure.code == .statementFailed {
             // Another server was first.
         }
@@ -123,11 +123,11 @@ extension FederationService {
             var act = OutboxEntry(.reject, by: name.text, isByServer: true, object: follow.tuple)
             (act.to, act.uri) = ([follower.text], follow.id)
             steps += [
-                .take(space: FederationSpaces.people, .init(Template(record.fields.map { .literal($0) }))),
+                .take(space: FederationSpaces.people, .init(exactly: record.fields)),
                 .takeIfAny(space: fact.space, .init(fact.template)), act.step(),
             ]
         }
-        _ = try await database.act(if: .always, steps, telling: .nothing)
+        try await database.commit(BlogTransaction(steps, federating: .nothing))
     }
 
     // MARK: - People

@@ -52,8 +52,8 @@ extension FederationService {
 
     package func removeAlias(_ name: AccountName, as user: SignedInUser) async throws {
         let template = PersonalRecord.template(.alias, by: user.name, of: .name(name), more: 1)
-        _ = try await database.act(
-            as: user, [.takeIfAny(space: PersonalRecord.Kind.alias.space, .init(template))], telling: .nothing)
+        try await database.commit(
+BlogTransaction(as: user, [.takeIfAny(space: PersonalRecord.Kind.alias.space, .init(template))], federating: .nothing))
     }
 
     /// Asks all followers' servers to follow the new account instead. The new account must already name this one.
@@ -71,10 +71,11 @@ extension FederationService {
             throw BlogError(.notAllowed, "\(new) does not name this account yet. Add \(old) there as an alias first.")
         }
         let record = Self.record(.successor, of: user.name, person)
-        let steps: [Transaction.Step] = [
-            .takeIfAny(space: record.kind.space, .init(record.template(anyLast: 2))), record.written,
-        ]
-        _ = try await database.act(as: user, atLeast: .user, steps, telling: .move)
+        var transaction = try BlogTransaction(for: user, atLeast: .user)
+        transaction.add(.takeIfAny(space: record.kind.space, .init(record.template(anyLast: 2))))
+        let written = transaction.add(record.written)
+        transaction.federate(.move(written))
+        try await database.commit(transaction)
     }
 
     /// The profile no longer leads to the new account. The followers who have left stay there.
@@ -83,9 +84,10 @@ extension FederationService {
             .literal(.string(PersonalRecord.Kind.successor.rawValue)), .literal(.name(user.name)), .any, .any,
         ])
         do {
-            _ = try await database.act(
-                as: user, atLeast: .user, [.take(space: PersonalRecord.Kind.successor.space, .init(template))],
-                telling: .changeProfile(of: user.name))
+            try await database.commit(
+BlogTransaction(
+for: user, atLeast: .user, [.take(space: PersonalRecord.Kind.successor.space, .init(template))],
+                federating: .changeProfile(of: user.name, nil)))
         } catch let failure as Failure where failure.code == .statementFailed {
             // The user has not moved.
         }
@@ -137,7 +139,7 @@ extension FederationService {
 
     /// Stores where somebody has moved. The servers then move the follows, some hundred at a time: see `moveFollows`.
     /// - Returns: false if the new account is gone.
-    func move(to successor: Successor, _ act: VerifiedActivity, _ steps: inout NumberedSteps) async throws -> Bool {
+    func move(to successor: Successor, _ act: VerifiedActivity, _ transaction: inout BlogTransaction) async throws -> Bool {
         var old = act.person
         let new: AccountName
         switch successor {
@@ -147,18 +149,18 @@ extension FederationService {
         case .elsewhere(let person):
             guard person.id != old.id, !isBlocked(person) else { return false }
             (new, old.successor) = (AccountName(person.name), person.id)
-            try await self.steps(toRemember: person, in: &steps, isLinked: isLinked(person.name))
+            try await self.steps(toRemember: person, in: &transaction, isLinked: isLinked(person.name))
         }
-        try await self.steps(toRemember: old, in: &steps, isLinked: isLinked(old.name))
+        try await self.steps(toRemember: old, in: &transaction, isLinked: isLinked(old.name))
         // Whoever mutes or blocks the old account does not want to see the new one, either.
         for kind in ["mute", "block"] {
             for name in try await people(who: kind, old.name) where name != new {
                 // Hundreds may have blocked somebody. If the server dies midway, the `Move` comes again, and the rest is done then.
-                if steps.all.count >= Self.stepsAtOnce {
-                    try await run(Transaction([.init(.always, steps.all)]))
-                    steps = NumberedSteps()
+                if transaction.steps.count >= Self.stepsAtOnce {
+                    try await database.commit(transaction)
+                    transaction = BlogTransaction(federating: .nothing)
                 }
-                index.read { $0.addSteps(toRepeat: kind, by: name, of: AccountName(old.name), for: new, &steps) }
+                index.read { $0.addSteps(toRepeat: kind, by: name, of: AccountName(old.name), for: new, &transaction) }
             }
         }
         return true
@@ -183,20 +185,20 @@ extension FederationService {
             }.sorted { $0.old < $1.old }
         }
         for (old, new) in moves {
-            let steps = index.read { state in
-                var steps = NumberedSteps()
+            let transaction = index.read { state in
+                var transaction = BlogTransaction(federating: .nothing)
                 for known in [state.followers[old], state.requests.waiting[old]] {
                     // Thousands elsewhere may still follow somebody who has moved away. The first test is quick.
                     for follower in (known ?? [:]).keys where !follower.isRemote && state.isFromHere(follower) {
-                        guard steps.all.count < Self.stepsAtOnce else { return steps }
-                        state.addSteps(toMove: follower, from: old, to: new, &steps)
+                        guard transaction.steps.count < Self.stepsAtOnce else { return transaction }
+                        state.addSteps(toMove: follower, from: old, to: new, &transaction)
                     }
                 }
-                return steps
+                return transaction
             }
-            guard !steps.all.isEmpty else { continue }
+            guard !transaction.steps.isEmpty else { continue }
             do {
-                _ = try await database.act(if: .always, steps.all, telling: .nothing)
+                try await database.commit(transaction)
             } catch let failure as Failure where failure.code == .statementFailed {
                 // Another server has moved some of them, or somebody has just unfollowed. The next round knows that.
                 continue
@@ -226,57 +228,57 @@ extension BlogIndex.State {
     /// Adds the steps by which somebody here mutes or blocks a new account, too. A mute for a limited time is not repeated.
     fileprivate func addSteps(
         toRepeat kind: String, by name: AccountName, of old: AccountName, for new: AccountName,
-        _ steps: inout NumberedSteps
+        _ transaction: inout BlogTransaction
     ) {
         let isShort = personal[name]?.followOptions[old]?.followOptions.mutedUntil != nil
         let isKnown = (kind == "mute" ? person(name)?.muted : person(name)?.blocked)?[new] != nil
         guard isFromHere(name), !isKnown, !(isShort && kind == "mute") else { return }
         let fact = kind == "mute" ? Fact.mute(by: name, new) : .block(by: name, new)
-        steps.add(.takeIfAny(space: fact.space, .init(fact.template)))
-        let written = steps.add(.write(fact.fields, to: fact.space))
+        transaction.add(.takeIfAny(space: fact.space, .init(fact.template)))
+        let written = transaction.add(.write(fact.fields, to: fact.space))
         guard kind == "block" else { return }
         for (follower, followed) in [(name, new), (new, name)] {
             let follow = Fact.follow(by: follower, followed)
-            steps.add(.takeIfAny(space: follow.space, .init(follow.template)))
-            steps.add(FederationService.endOfFollow(of: followed, by: follower))
+            transaction.add(.takeIfAny(space: follow.space, .init(follow.template)))
+            transaction.add(FederationService.endOfFollow(of: followed, by: follower))
         }
         guard new.isRemote else { return }
         var block = OutboxEntry(.block, by: name.text, isByServer: true)
         block.to = [new.text]
-        steps.add(block.step(object: .id(ofStep: written)))
+        transaction.add(block.step(object: written.id))
     }
 
     /// Adds the steps by which somebody here follows a new account instead of the old one.
     fileprivate func addSteps(
-        toMove follower: AccountName, from old: AccountName, to new: AccountName, _ steps: inout NumberedSteps
+        toMove follower: AccountName, from old: AccountName, to new: AccountName, _ transaction: inout BlogTransaction
     ) {
         let former = Fact.follow(by: follower, old)
-        let taken = steps.add(.take(space: former.space, .init(former.template)))
+        let taken = transaction.add(.take(space: former.space, .init(former.template)))
         if old.isRemote {
-            steps.add(FederationService.endOfFollow(of: old, by: follower))
+            transaction.add(FederationService.endOfFollow(of: old, by: follower))
             var undo = OutboxEntry(.undoFollow, by: follower.text, isByServer: true)
             undo.to = [old.text]
-            steps.add(undo.step(object: .id(ofStep: taken)))
+            transaction.add(undo.step(object: taken.id))
         }
         let isKnown = followers[new]?[follower] != nil || hasAsked(follower, toFollow: new)
         guard follower != new, !isKnown, !blocks(follower, new) else { return }
         let follow = Fact.follow(by: follower, new)
-        let written = steps.add(.write(follow.fields, to: follow.space))
+        let written = transaction.add(.write(follow.fields, to: follow.space))
         if new.isRemote {
             var act = OutboxEntry(.follow, by: follower.text, isByServer: true)
             act.to = [new.text]
-            steps.add(act.step(object: .id(ofStep: written)))
+            transaction.add(act.step(object: written.id))
         }
         guard let personal = personal[follower] else { return }
         if let options = personal.followOptions[old]?.followOptions {
             let template = PersonalRecord.template(.followOptions, by: follower, of: .name(new), more: 1)
-            steps.add(.takeIfAny(space: BlogSpaces.own, .init(template)))
-            steps.add(options.record(of: new, by: follower, newsSince: nil).written)
+            transaction.add(.takeIfAny(space: BlogSpaces.own, .init(template)))
+            transaction.add(options.record(of: new, by: follower, newsSince: nil).written)
         }
         for list in personal.members.filter({ $0.value[old] != nil }).keys.sorted() {
             let members = [old, new].map { PersonalRecord.member($0, of: TupleID(list), by: follower) }
-            steps.add(.takeIfAny(space: BlogSpaces.own, .init(members[0].template)))
-            steps.add(members[1].written)
+            transaction.add(.takeIfAny(space: BlogSpaces.own, .init(members[0].template)))
+            transaction.add(members[1].written)
         }
     }
 }

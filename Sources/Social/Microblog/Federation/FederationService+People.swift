@@ -13,8 +13,8 @@ extension FederationService {
     ///   otherwise, they would never get it if this server died in between.
     package func remember(_ person: RemotePerson, telling post: OutboxEntry? = nil) async throws {
         for attempt in 0..<8 {
-            var steps = NumberedSteps()
-            let known = try await self.steps(toRemember: person, in: &steps, isLinked: isLinked(person.name))
+            var transaction = BlogTransaction(federating: .nothing)
+            let known = try await self.steps(toRemember: person, in: &transaction, isLinked: isLinked(person.name))
             // A replaced tuple keeps its lease, which began when the person was stored. Renew it first: after an error, callers write the act again.
             if let known, !isLinked(person.name) {
                 let lease = Timeout.milliseconds(FederationLimits.personMilliseconds)
@@ -23,10 +23,10 @@ extension FederationService {
             if let post, [.post, .edit].contains(post.action), setting?.state == .on {
                 var act = OutboxEntry(post.action, by: post.person, isByServer: true, object: post.object)
                 act.to = [person.name]
-                steps.add(act.step())
+                transaction.add(act.step())
             }
             do {
-                try await run(Transaction([.init(.always, steps.all)]))
+                try await database.commit(transaction)
             } catch let failure as Failure where failure.code == .statementFailed && attempt < 7 {
                 // Another server stored the same person.
                 continue
@@ -40,23 +40,22 @@ extension FederationService {
     /// - Returns: the tuple that is replaced; nil if the person is new.
     @discardableResult
     func steps(
-        toRemember person: RemotePerson, in steps: inout NumberedSteps, isLinked: Bool
+        toRemember person: RemotePerson, in transaction: inout BlogTransaction, isLinked: Bool
     ) async throws -> TupleID? {
         let person = person.bounded
         try await forgetFormerOwner(of: person.name, now: person.id)
-        let known = Transaction.TemplateExpression(RemotePerson.template(id: person.id))
+        let known = RemotePerson.template(id: person.id)
         let found = try await server.read(
-            RemotePerson.template(id: person.id), from: FederationSpaces.people, timeout: .none, consistency: .local
+            known, from: FederationSpaces.people, timeout: .none, consistency: .local
         ).tuple
         guard let found else {
-            steps.add(.absent(space: FederationSpaces.people, known))
+            transaction.add(.absent(space: FederationSpaces.people, .init(known)))
             let lease = isLinked ? Timeout.forever : .milliseconds(FederationLimits.personMilliseconds)
-            steps.add(.write(person.fields, to: FederationSpaces.people, lease: lease))
+            transaction.add(.write(person.fields, to: FederationSpaces.people, lease: lease))
             return nil
         }
         if let former = RemotePerson(found.tuple.fields), former.isSame(as: person) { return found.id }
-        let read = steps.add(.read(space: FederationSpaces.people, known))
-        steps.add(.replace(step: read, .init(person.fields)))
+        transaction.replace(known, in: FederationSpaces.people, with: person.fields)
         return found.id
     }
 
@@ -97,18 +96,6 @@ extension FederationService {
     func run(_ transaction: Transaction) async throws {
         let (done, position) = try await LocalAction.$current.withValue(.nothing) { try await server.run(transaction) }
         if done != nil { await index.wait(for: position) }
-    }
-}
-
-/// Steps of a transaction. Later ones refer to earlier ones by their numbers.
-struct NumberedSteps {
-    private(set) var all: [Transaction.Step] = []
-
-    /// - Returns: the step's number.
-    @discardableResult
-    mutating func add(_ step: Transaction.Step) -> Int {
-        all.append(step)
-        return all.count
     }
 }
 

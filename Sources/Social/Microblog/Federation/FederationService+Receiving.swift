@@ -18,12 +18,12 @@ extension FederationService {
         guard let record = found?.tuple.flatMap({ HostRecord($0.tuple.fields) }), record.failures > 0 else { return }
         let heard = HeardRecord(host: host).fields
         // If it is there already, the sender will see it.
-        _ = try? await database.act(
-            if: .always,
-            [
-                .absent(space: FederationSpaces.hosts, .init(Template(heard.map { .literal($0) }))),
+        _ = try? await database.commit(
+BlogTransaction(
+[
+                .absent(space: FederationSpaces.hosts, .init(exactly: heard)),
                 .write(heard, to: FederationSpaces.hosts, lease: .milliseconds(FederationLimits.day)),
-            ])
+            ]))
     }
 
     /// How often an act is tried if other servers change the same data at the same time.
@@ -61,36 +61,36 @@ extension FederationService {
     /// The transaction that applies an act; nil if the act has no effect.
     private func transaction(for act: VerifiedActivity) async throws -> Transaction? {
         let name = AccountName(act.person.name)
-        var steps = NumberedSteps()
+        var transaction = BlogTransaction(federating: .nothing)
         switch act.deed {
         case .follow(let followed):
-            if let transaction = try await refusal(ofCopy: act, to: AccountName(followed)) { return transaction }
-            try await follow(AccountName(followed), act, &steps)
-        case .post(let note, let answered): guard try await post(note, answered, act, &steps) else { return nil }
-        case .edit(let note): guard try await edit(note, act, &steps) else { return nil }
-        case .delete(let uri): try await delete(uri, by: name, &steps)
+            if let refusal = try await refusal(ofCopy: act, to: AccountName(followed)) { return refusal }
+            try await follow(AccountName(followed), act, &transaction)
+        case .post(let note, let answered): guard try await post(note, answered, act, &transaction) else { return nil }
+        case .edit(let note): guard try await edit(note, act, &transaction) else { return nil }
+        case .delete(let uri): try await delete(uri, by: name, &transaction)
         case .like(let post):
             let fact = Fact.favourite(by: name, post: post.id, author: AccountName(post.author))
-            guard try await add(fact, about: post, &steps) else { return nil }
+            guard try await add(fact, about: post, &transaction) else { return nil }
         case .boost(let post):
             let fact = Fact.boost(by: name, post: post.id, author: AccountName(post.author))
-            guard try await add(fact, about: post, &steps) else { return nil }
-        case .block(let blocked): block(AccountName(blocked), by: name, &steps)
+            guard try await add(fact, about: post, &transaction) else { return nil }
+        case .block(let blocked): block(AccountName(blocked), by: name, &transaction)
         case .changeProfile: break
         case .deleteAccount: return nil
         case .undo(let deed, let id): return undo(deed, id: id, act)
-        case .boostNote(let note): guard try await boost(note, by: name, &steps) else { return nil }
-        case .accept(let follower): guard try await accept(AccountName(follower), act, &steps) else { return nil }
-        case .reject(let follower): reject(AccountName(follower), by: name, &steps)
-        case .move(let successor): guard try await move(to: successor, act, &steps) else { return nil }
-        case .report(let report): guard try await store(report, from: act.person, &steps) else { return nil }
+        case .boostNote(let note): guard try await boost(note, by: name, &transaction) else { return nil }
+        case .accept(let follower): guard try await accept(AccountName(follower), act, &transaction) else { return nil }
+        case .reject(let follower): reject(AccountName(follower), by: name, &transaction)
+        case .move(let successor): guard try await move(to: successor, act, &transaction) else { return nil }
+        case .report(let report): guard try await store(report, from: act.person, &transaction) else { return nil }
         }
         switch act.deed {
         // A follow or move has stored the person already. Deletions are often of people whom nobody here knows, and a report is from a server.
         case .follow, .move, .delete, .report: break
-        default: try await self.steps(toRemember: act.person, in: &steps, isLinked: isLinked(act.person.name))
+        default: try await self.steps(toRemember: act.person, in: &transaction, isLinked: isLinked(act.person.name))
         }
-        return SeenActivity.apply(steps.all, once: act.digest, id: act.id)
+        return SeenActivity.apply(transaction.steps, once: act.digest, id: act.id)
     }
 
     // MARK: - Follows
@@ -128,49 +128,49 @@ extension FederationService {
         return Transaction([.init(.always, [.absent(space: fact.space, .init(fact.template)), reject.step()])])
     }
 
-    private func follow(_ followed: AccountName, _ act: VerifiedActivity, _ steps: inout NumberedSteps) async throws {
+    private func follow(_ followed: AccountName, _ act: VerifiedActivity, _ transaction: inout BlogTransaction) async throws {
         let follower = AccountName(act.person.name)
         let fact = Fact.follow(by: follower, followed)
         let record = RemoteFollow(of: followed.text, by: follower.text, id: act.id)
         let known = Transaction.TemplateExpression(
             RemoteFollow.template(of: followed.text, by: follower.text))
         let found = try await server.read(fact.template, from: fact.space, timeout: .none, consistency: .local)
-        let isWaiting = try await mustWait(found.tuple?.id, of: followed, by: follower, &steps)
-        let follow: Int
+        let isWaiting = try await mustWait(found.tuple?.id, of: followed, by: follower, &transaction)
+        let follow: BlogTransaction.StepReference
         if found.tuple == nil {
             // Some servers send the very same activity when somebody follows again. Its mark is from the follow that has ended.
             let mark = Template([.literal(.bytes(act.digest))])
-            steps.add(.takeIfAny(space: FederationSpaces.marks, .init(mark)))
-            steps.add(.absent(space: fact.space, .init(fact.template)))
-            follow = steps.add(.write(fact.fields, to: fact.space))
-            steps.add(.takeIfAny(space: FederationSpaces.people, known))
-            steps.add(.write(record.fields, to: FederationSpaces.people))
+            transaction.add(.takeIfAny(space: FederationSpaces.marks, .init(mark)))
+            transaction.add(.absent(space: fact.space, .init(fact.template)))
+            follow = transaction.add(.write(fact.fields, to: fact.space))
+            transaction.add(.takeIfAny(space: FederationSpaces.people, known))
+            transaction.add(.write(record.fields, to: FederationSpaces.people))
         } else {
-            follow = steps.add(.read(space: fact.space, .init(fact.template)))
+            follow = transaction.add(.read(space: fact.space, .init(fact.template)))
             // The record keeps its id, which tells since when the person follows.
-            let former = steps.add(.read(space: FederationSpaces.people, known))
-            steps.add(.replace(step: former, .init(record.fields)))
+            let former = transaction.add(.read(space: FederationSpaces.people, known))
+            transaction.add(.replace(former, with: record.fields))
         }
-        let person = try await self.steps(toRemember: act.person, in: &steps, isLinked: true)
+        let person = try await self.steps(toRemember: act.person, in: &transaction, isLinked: true)
         // Before anybody follows, the person must be there for good: otherwise, their inbox would be forgotten.
         if let person { _ = try await server.renew(person, in: FederationSpaces.people, lease: .forever) }
         guard !isWaiting else { return }
         var accept = OutboxEntry(.accept, by: followed.text, isByServer: true)
         (accept.to, accept.uri) = ([follower.text], act.id)
-        steps.add(accept.step(object: .id(ofStep: follow)))
+        transaction.add(accept.step(object: follow.id))
     }
 
     /// Whether a follow must wait until the followed person accepts it. Adds a step that fails if the person has just changed their mind.
     /// - follow: the id of the follow; nil for a new one.
     private func mustWait(
-        _ follow: TupleID?, of followed: AccountName, by follower: AccountName, _ steps: inout NumberedSteps
+        _ follow: TupleID?, of followed: AccountName, by follower: AccountName, _ transaction: inout BlogTransaction
     ) async throws(Failure) -> Bool {
         func find(_ record: PersonalRecord) async throws(Failure) -> TupleID? {
             try await server.read(record.template, from: BlogSpaces.own, timeout: .none, consistency: .local).tuple?.id
         }
         let approval = PersonalRecord(.approvesFollowers, by: followed, [.bool(true)])
         guard let start = try await find(approval) else {
-            steps.add(.absent(space: BlogSpaces.own, .init(approval.template)))
+            transaction.add(.absent(space: BlogSpaces.own, .init(approval.template)))
             return false
         }
         if let follow {
@@ -178,14 +178,14 @@ extension FederationService {
             let answer = try await find(PersonalRecord(.approvedFollower, by: followed, [.name(follower)]))
             if let answer, follow < answer { return false }
         }
-        steps.add(.read(space: BlogSpaces.own, .init(approval.template)))
+        transaction.add(.read(space: BlogSpaces.own, .init(approval.template)))
         return true
     }
 
     /// Somebody elsewhere accepts a follow by a person here.
     /// - Returns: false if there is no such follow, or it was accepted before.
     private func accept(
-        _ follower: AccountName, _ act: VerifiedActivity, _ steps: inout NumberedSteps
+        _ follower: AccountName, _ act: VerifiedActivity, _ transaction: inout BlogTransaction
     ) async throws(Failure) -> Bool {
         let fact = Fact.follow(by: follower, AccountName(act.person.name))
         // The answer may be faster than this server, which learns of the follow from another one.
@@ -200,27 +200,27 @@ extension FederationService {
         if let former, former.id > follow.id { return false }
         let site = index.read { $0.federation.site?.person(follower.text) } ?? ""
         let record = RemoteFollow(of: act.person.name, by: follower.text, id: "\(site)#follows/\(follow.id)")
-        steps.add(.read(space: fact.space, .init(fact.template)))
-        steps.add(.takeIfAny(space: FederationSpaces.people, .init(known)))
-        steps.add(.write(record.fields, to: FederationSpaces.people))
+        transaction.add(.read(space: fact.space, .init(fact.template)))
+        transaction.add(.takeIfAny(space: FederationSpaces.people, .init(known)))
+        transaction.add(.write(record.fields, to: FederationSpaces.people))
         return true
     }
 
     /// Somebody elsewhere refuses a follow by a person here, or ends it.
-    private func reject(_ follower: AccountName, by name: AccountName, _ steps: inout NumberedSteps) {
+    private func reject(_ follower: AccountName, by name: AccountName, _ transaction: inout BlogTransaction) {
         let fact = Fact.follow(by: follower, name)
-        steps.add(.takeIfAny(space: fact.space, .init(fact.template)))
-        steps.add(Self.endOfFollow(of: name, by: follower))
+        transaction.add(.takeIfAny(space: fact.space, .init(fact.template)))
+        transaction.add(Self.endOfFollow(of: name, by: follower))
     }
 
-    private func block(_ blocked: AccountName, by name: AccountName, _ steps: inout NumberedSteps) {
+    private func block(_ blocked: AccountName, by name: AccountName, _ transaction: inout BlogTransaction) {
         let fact = Fact.block(by: name, blocked)
-        steps.add(.takeIfAny(space: fact.space, .init(fact.template)))
-        steps.add(.write(fact.fields, to: fact.space))
+        transaction.add(.takeIfAny(space: fact.space, .init(fact.template)))
+        transaction.add(.write(fact.fields, to: fact.space))
         for (follower, followed) in [(name, blocked), (blocked, name)] {
             let follow = Fact.follow(by: follower, followed)
-            steps.add(.takeIfAny(space: follow.space, .init(follow.template)))
-            steps.add(Self.endOfFollow(of: followed, by: follower))
+            transaction.add(.takeIfAny(space: follow.space, .init(follow.template)))
+            transaction.add(Self.endOfFollow(of: followed, by: follower))
         }
     }
 
@@ -233,13 +233,13 @@ extension FederationService {
 
     /// - Returns: false if the person did this before.
     func add(
-        _ fact: Fact, about post: KnownPost, _ steps: inout NumberedSteps
+        _ fact: Fact, about post: KnownPost, _ transaction: inout BlogTransaction
     ) async throws(Failure) -> Bool {
         let found = try await server.read(fact.template, from: fact.space, timeout: .none, consistency: .local)
         guard found.tuple == nil else { return false }
         if AccountName(post.author).isRemote { await database.keep(discussed: post.id) }
-        steps.add(.absent(space: fact.space, .init(fact.template)))
-        steps.add(.write(fact.fields, to: fact.space, lease: lease(ofFactsAbout: post)))
+        transaction.add(.absent(space: fact.space, .init(fact.template)))
+        transaction.add(.write(fact.fields, to: fact.space, lease: lease(ofFactsAbout: post)))
         return true
     }
 

@@ -5,44 +5,43 @@ import TupleSpace
 extension FederationService {
     /// - Returns: false if there is nothing to store: nobody here may read the post, or it is known.
     func post(
-        _ note: Note, _ answered: KnownPost?, _ act: VerifiedActivity, _ steps: inout NumberedSteps
+        _ note: Note, _ answered: KnownPost?, _ act: VerifiedActivity, _ transaction: inout BlogTransaction
     ) async throws -> Bool {
         switch try await presence(of: note.id) {
         case .here(let id):
-            if try await deliver(id, by: AccountName(act.person.name), &steps) { return true }
+            if try await deliver(id, by: AccountName(act.person.name), &transaction) { return true }
             // This may be an edit that arrived together with the post.
-            return note.updated == nil ? false : try await edit(note, act, &steps)
+            return note.updated == nil ? false : try await edit(note, act, &transaction)
         // Servers may send a post again after its deletion.
         case .gone: return false
         case .unknown:
-            return try await self.steps(toStore: note, answering: answered, by: act.person, isFetched: false, &steps)
+            return try await self.steps(toStore: note, answering: answered, by: act.person, isFetched: false, &transaction)
         }
     }
 
     /// Makes news of a post that was fetched before its own server sent it.
-    private func deliver(_ id: UInt64, by name: AccountName, _ steps: inout NumberedSteps) async throws -> Bool {
+    private func deliver(_ id: UInt64, by name: AccountName, _ transaction: inout BlogTransaction) async throws -> Bool {
         let tuple = index.read { state -> UInt64? in
             guard let post = state.limited[id], post.isBackfilled, state.author(ofPost: id) == name else { return nil }
             return post.tuple
         }
         guard let tuple, let known = try await remotePost(in: tuple), known.post.isBackfilled else { return false }
-        let read = steps.add(.read(space: BlogSpaces.limited, Self.exactly(known.fields)))
         var post = known.post
         post.limited?.isBackfilled = false
-        steps.add(.replace(step: read, .init(post.fields)))
+        transaction.replace(Template(exactly: known.fields), in: BlogSpaces.limited, with: post.fields)
         return true
     }
 
     /// Stores a fetched post, and boosts it.
     /// - Returns: false if the post cannot be stored, or the person has boosted it before.
-    func boost(_ fetched: FetchedNote, by name: AccountName, _ steps: inout NumberedSteps) async throws -> Bool {
+    func boost(_ fetched: FetchedNote, by name: AccountName, _ transaction: inout BlogTransaction) async throws -> Bool {
         let stored = try await store([fetched]).first ?? nil
         guard stored != nil, let post = post(uri: fetched.note.id), post.isForAll else { return false }
-        return try await add(.boost(by: name, post: post.id, author: AccountName(post.author)), about: post, &steps)
+        return try await add(.boost(by: name, post: post.id, author: AccountName(post.author)), about: post, &transaction)
     }
 
     /// - Returns: false if the post is not known here, or has not changed.
-    func edit(_ note: Note, _ act: VerifiedActivity, _ steps: inout NumberedSteps) async throws -> Bool {
+    func edit(_ note: Note, _ act: VerifiedActivity, _ transaction: inout BlogTransaction) async throws -> Bool {
         let name = AccountName(act.person.name)
         let known = index.read { state -> (id: UInt64, tuple: UInt64, parent: KnownPost?)? in
             guard let id = state.federation.post(uri: note.id), state.author(ofPost: id) == name,
@@ -59,7 +58,7 @@ extension FederationService {
         else {
             // The new version is for nobody here. So the former text must not stay public.
             guard !limited.visibility.isClosed else { return false }
-            try await delete(note.id, by: name, &steps)
+            try await delete(note.id, by: name, &transaction)
             return true
         }
         (new.id, new.topic) = (old.id, old.topic)
@@ -75,10 +74,9 @@ extension FederationService {
         // One former version is enough: the other server may send any number.
         let edits = Template([.literal(.string("edit")), .literal(.name(name)), .literal(.id(known.id)), .any, .any])
         let edit = Fact.edit(by: name, post: known.id, message: old.message, limited.details)
-        steps.add(.takeIfAny(space: edit.space, .init(edits)))
-        steps.add(.write(edit.fields, to: edit.space, lease: lease(ofFactsAbout: known.id)))
-        let read = steps.add(.read(space: BlogSpaces.limited, Self.exactly(fields)))
-        steps.add(.replace(step: read, .init(new.fields)))
+        transaction.add(.takeIfAny(space: edit.space, .init(edits)))
+        transaction.add(.write(edit.fields, to: edit.space, lease: lease(ofFactsAbout: known.id)))
+        transaction.replace(Template(exactly: fields), in: BlogSpaces.limited, with: new.fields)
         return true
     }
 
@@ -86,17 +84,17 @@ extension FederationService {
     private static let factsAtOnce = 500
 
     /// Takes a post with what was said about it, and remembers that it is deleted: servers may send it again later.
-    func delete(_ uri: String, by name: AccountName, _ steps: inout NumberedSteps) async throws {
+    func delete(_ uri: String, by name: AccountName, _ transaction: inout BlogTransaction) async throws {
         let known = index.read { state -> (id: UInt64, tuple: UInt64)? in
             guard let id = state.federation.post(uri: uri), state.author(ofPost: id) == name else { return nil }
             return state.limited[id].map { (id, $0.tuple) }
         }
         if let known, let fields = try await remotePost(in: known.tuple)?.fields {
-            steps.add(.take(space: BlogSpaces.limited, Self.exactly(fields)))
+            transaction.add(.take(space: BlogSpaces.limited, .init(exactly: fields)))
             for (space, fact) in try await database.facts(about: known.id).prefix(Self.factsAtOnce) {
-                steps.add(.takeIfAny(space: space, Self.exactly(fact.tuple.fields)))
+                transaction.add(.takeIfAny(space: space, .init(exactly: fact.tuple.fields)))
             }
         }
-        for step in Self.steps(toMarkDeleted: uri, for: FederationLimits.markMilliseconds) { steps.add(step) }
+        transaction.add(contentsOf: Self.steps(toMarkDeleted: uri, for: FederationLimits.markMilliseconds))
     }
 }

@@ -31,7 +31,7 @@ extension FederationService {
         for attempt in 0..<4 {
             let steps = try await steps(toAdd: refusals)
             do {
-                _ = try await database.act(if: .always, steps, telling: .nothing)
+                try await database.commit(BlogTransaction(steps, federating: .nothing))
                 return
             } catch let failure as Failure where failure.code == .statementFailed && attempt < 3 {
                 // Another server has just changed the same counts.
@@ -67,7 +67,7 @@ extension FederationService {
         return changed.sorted { $0.key < $1.key }.flatMap { key, record -> [Transaction.Step] in
             let space = FederationSpaces.hosts
             let former =
-                known[key].map { Template($0.fields.map { .literal($0) }) }
+                known[key].map { Template(exactly: $0.fields) }
                 .map { Transaction.Step.take(space: space, .init($0)) }
                 ?? .absent(space: space, .init(RefusalRecord.template(host: record.host, reason: record.reason)))
             let lease = Timeout.milliseconds(FederationLimits.actMilliseconds)

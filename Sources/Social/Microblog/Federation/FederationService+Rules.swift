@@ -15,19 +15,6 @@ package enum Administrator: Sendable {
     }
 }
 
-extension BlogDatabase {
-    /// Runs the steps, if a user still has the role.
-    /// - steps: is given the number of the first step.
-    func act(
-        by administrator: Administrator, atLeast role: Account.Role, _ steps: (Int) -> [Transaction.Step]
-    ) async throws {
-        switch administrator {
-        case .user(let user): _ = try await act(as: user, atLeast: role, steps(2))
-        case .operator: _ = try await act(if: .always, steps(1))
-        }
-    }
-}
-
 /// Rules for other servers, and for single people there.
 extension FederationService {
     /// Adds or replaces the rule for a server. If it blocks, the servers forget the people there, with everything that they did here.
@@ -68,21 +55,16 @@ extension FederationService {
             if former == nil { try await checkRoom(for: 1) }
             let rule = change.applied(to: former?.rule, for: host)
             if let former, former.rule == rule { return former }
-            let entry = Transaction.Step.auditEntry("federation", administrator.name, host, rule.kind.rawValue)
+            var transaction = try BlogTransaction(by: administrator, atLeast: Self.role(for: host))
+            if let former {
+                transaction.replace(Template(exactly: former.rule.fields), in: FederationSpaces.rules, with: rule.fields)
+            } else {
+                transaction.add(.absent(space: FederationSpaces.rules, .init(Self.template(for: host))))
+                transaction.add(.write(rule.fields, to: FederationSpaces.rules))
+            }
+            transaction.add(.auditEntry("federation", administrator.name, host, rule.kind.rawValue))
             do {
-                try await database.act(by: administrator, atLeast: Self.role(for: host)) { first in
-                    guard let former else {
-                        return [
-                            .absent(space: FederationSpaces.rules, .init(Self.template(for: host))),
-                            .write(rule.fields, to: FederationSpaces.rules), entry,
-                        ]
-                    }
-                    let known = Template(former.rule.fields.map { .literal($0) })
-                    return [
-                        .read(space: FederationSpaces.rules, .init(known)),
-                        .replace(step: first, .init(rule.fields)), entry,
-                    ]
-                }
+                try await database.commit(transaction)
             } catch let failure as Failure where failure.code == .statementFailed {
                 // Somebody else changed the rule.
                 continue
@@ -103,12 +85,11 @@ extension FederationService {
     package func removeRule(for host: String, by administrator: Administrator) async throws {
         // Earlier rules may have names that are refused today.
         let host = (try? ServerName.read(host)) ?? host.trimmed.lowercased()
-        try await database.act(by: administrator, atLeast: Self.role(for: host)) { _ in
-            [
-                .takeIfAny(space: FederationSpaces.rules, .init(Self.template(for: host))),
-                .auditEntry("federation", administrator.name, String(host.prefix(255)), "unblock"),
-            ]
-        }
+        let steps: [Transaction.Step] = [
+            .takeIfAny(space: FederationSpaces.rules, .init(Self.template(for: host))),
+            .auditEntry("federation", administrator.name, String(host.prefix(255)), "unblock"),
+        ]
+        try await database.commit(BlogTransaction(by: administrator, atLeast: Self.role(for: host), steps))
     }
 
     /// Blocks a person elsewhere, as moderators suspend people here, or ends that.

@@ -37,13 +37,13 @@ extension FederationService {
                 return nil
             }
             guard try await hasRoom() else { return nil }
-            var steps = NumberedSteps()
-            guard try await self.steps(toStore: note, answering: nil, by: author, isFetched: true, &steps) else {
+            var transaction = BlogTransaction(federating: .nothing)
+            guard try await self.steps(toStore: note, answering: nil, by: author, isFetched: true, &transaction) else {
                 return nil
             }
-            try await self.steps(toRemember: author, in: &steps, isLinked: isLinked(author.name))
+            try await self.steps(toRemember: author, in: &transaction, isLinked: isLinked(author.name))
             do {
-                try await run(Transaction([.init(.always, steps.all)]))
+                try await database.commit(transaction)
             } catch let failure as Failure where failure.code == .statementFailed {
                 // Another server was faster.
             }
@@ -75,10 +75,6 @@ extension FederationService {
         try await database.limitedPosts(in: [tuple]).first
     }
 
-    static func exactly(_ fields: [Value]) -> Transaction.TemplateExpression {
-        .init(Template(fields.map { .literal($0) }))
-    }
-
     // MARK: - Marks
 
     /// Marks a post that was received or deleted before. The digest of an activity does not tell, because servers send a post again in another
@@ -89,7 +85,7 @@ extension FederationService {
     static func steps(toMarkDeleted uri: String, for lease: UInt64) -> [Transaction.Step] {
         let mark = [Value.bytes(mark(of: uri))]
         return [
-            .takeIfAny(space: FederationSpaces.marks, exactly(mark)),
+            .takeIfAny(space: FederationSpaces.marks, .init(exactly: mark)),
             .write(mark, to: FederationSpaces.marks, lease: .milliseconds(lease)),
         ]
     }
@@ -116,15 +112,15 @@ extension FederationService {
     /// - Returns: false if nobody here may read the post.
     func steps(
         toStore note: Note, answering answered: KnownPost?, by person: RemotePerson, isFetched: Bool,
-        _ steps: inout NumberedSteps
+        _ transaction: inout BlogTransaction
     ) async throws -> Bool {
         guard !note.id.isEmpty, note.id.utf8.count <= Self.longestAddress else { return false }
-        let (parent, uri) = try await self.parent(of: note, answered, by: person, &steps)
+        let (parent, uri) = try await self.parent(of: note, answered, by: person, &transaction)
         guard var post = post(from: note, answering: parent, at: uri, by: person) else { return false }
         // The space opens with the first post, and everything that is older than that is deleted.
         try await database.openLimited()
         if let parent { await database.keep(discussed: parent.id) }
-        let answers = try await answers(to: note.id, &steps)
+        let answers = try await answers(to: note.id, &transaction)
         let now = clock.now
         // Ids that were made for a thread can be some milliseconds ahead of the tuples' own.
         let second: UInt64 = 1_000 << 16
@@ -142,28 +138,28 @@ extension FederationService {
         post.limited?.isBackfilled = isFetched
         if let id {
             post.id = TupleID(id)
-            steps.add(.absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: post.id))))
+            transaction.add(.absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: post.id))))
         }
-        let number = steps.add(.write(post.fields, to: BlogSpaces.limited, lease: Self.postLease))
-        let place = id.map { Transaction.Field.value(.id($0)) } ?? .id(ofStep: number)
+        let written = transaction.add(.write(post.fields, to: BlogSpaces.limited, lease: Self.postLease))
+        let place = id.map { Transaction.Field.value(.id($0)) } ?? written.id
         if let parent {
             let author = AccountName(parent.author)
-            steps.add(Self.link(place, by: post.user, to: .value(.id(parent.id)), of: author, lease: Self.factLease))
+            transaction.add(Self.link(place, by: post.user, to: .value(.id(parent.id)), of: author, lease: Self.factLease))
         } else if let uri {
-            announce(answer: place, to: uri, &steps)
+            announce(answer: place, to: uri, &transaction)
         }
         // False dates could make a ring of answers. Each answer must have a higher id than its post.
         for answer in answers.prefix(Self.answersAtOnce) where answer.id > id ?? .max {
             let (other, lease) = (Transaction.Field.value(.id(answer.id)), lease(ofFactsAbout: answer.id))
-            steps.add(Self.link(other, by: answer.author, to: place, of: post.user, lease: lease))
+            transaction.add(Self.link(other, by: answer.author, to: place, of: post.user, lease: lease))
         }
-        for step in SeenActivity.steps(for: Self.mark(of: note.id)) { steps.add(step) }
+        transaction.add(contentsOf: SeenActivity.steps(for: Self.mark(of: note.id)))
         return true
     }
 
     /// The post that a note answers, and its address if it is elsewhere.
     private func parent(
-        of note: Note, _ known: KnownPost?, by person: RemotePerson, _ steps: inout NumberedSteps
+        of note: Note, _ known: KnownPost?, by person: RemotePerson, _ transaction: inout BlogTransaction
     ) async throws -> (post: KnownPost?, uri: String?) {
         var found = known ?? note.inReplyTo.flatMap { post(uri: $0) }
         let here = index.read(\.federation.site)?.host
@@ -176,7 +172,7 @@ extension FederationService {
             case .here: found = post(uri: uri)
             case .gone: break
             case .unknown:
-                steps.add(.absent(space: FederationSpaces.marks, Self.exactly([.bytes(Self.mark(of: uri))])))
+                transaction.add(.absent(space: FederationSpaces.marks, .init(exactly: [.bytes(Self.mark(of: uri))])))
             }
         }
         // An answer would reveal the topic of a post that its author may not read.
@@ -188,7 +184,7 @@ extension FederationService {
 
     /// The answers to a post that has not been here. The transaction fails if another server stores a further one.
     private func answers(
-        to uri: String, _ steps: inout NumberedSteps
+        to uri: String, _ transaction: inout BlogTransaction
     ) async throws(Failure) -> [(id: UInt64, author: AccountName)] {
         let template = Self.announcement(of: uri)
         let found = try await server.read(
@@ -196,18 +192,18 @@ extension FederationService {
         ).tuple?.tuple.fields
         if let found {
             try await database.catchUp(.local)
-            steps.add(.read(space: FederationSpaces.marks, Self.exactly(found)))
+            transaction.add(.read(space: FederationSpaces.marks, .init(exactly: found)))
         } else {
-            steps.add(.absent(space: FederationSpaces.marks, .init(template)))
+            transaction.add(.absent(space: FederationSpaces.marks, .init(template)))
         }
         return index.read { $0.answersWithoutParent(to: uri) }
     }
 
     /// Tells the server that stores the answered post of a new answer.
-    private func announce(answer: Transaction.Field, to uri: String, _ steps: inout NumberedSteps) {
-        steps.add(.takeIfAny(space: FederationSpaces.marks, .init(Self.announcement(of: uri))))
+    private func announce(answer: Transaction.Field, to uri: String, _ transaction: inout BlogTransaction) {
+        transaction.add(.takeIfAny(space: FederationSpaces.marks, .init(Self.announcement(of: uri))))
         let fields = [.value(.bytes(Self.digest(ofAwaited: uri))), answer]
-        steps.add(.write(space: FederationSpaces.marks, .init(fields), lease: Self.announcementLease))
+        transaction.add(.write(space: FederationSpaces.marks, .init(fields), lease: Self.announcementLease))
     }
 
     /// An id for a post that is older than its tuple: above that of the answered post, and below those of the answers.

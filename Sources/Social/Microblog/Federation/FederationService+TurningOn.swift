@@ -12,7 +12,7 @@ extension FederationService {
     ) async throws {
         guard user.role == .admin else { throw BlogError.needs(.admin) }
         let steps = try await stepsToTurnOn(by: user.name, at: nil, among: servers, isOnlyForAllowed)
-        try await refusedByOldServers { _ = try await database.act(as: user, atLeast: .admin, steps) }
+        try await refusedByOldServers { try await database.commit(BlogTransaction(for: user, atLeast: .admin, steps)) }
     }
 
     /// The same for an operator. The program need not have an index.
@@ -21,17 +21,17 @@ extension FederationService {
         byOperator name: AccountName, at address: String? = nil, isOnlyForAllowed: Bool? = nil
     ) async throws {
         let steps = try await stepsToTurnOn(by: name, at: address, among: nil, isOnlyForAllowed)
-        try await refusedByOldServers { _ = try await database.act(if: .always, steps) }
+        try await refusedByOldServers { try await database.commit(BlogTransaction(steps)) }
     }
 
     package func turnOff(by user: SignedInUser) async throws {
         guard user.role == .admin else { throw BlogError.needs(.admin) }
         guard let steps = try await stepsToTurnOff(by: user.name) else { return }
-        _ = try await database.act(as: user, atLeast: .admin, steps)
+        try await database.commit(BlogTransaction(for: user, atLeast: .admin, steps))
     }
 
     package func turnOff(byOperator name: AccountName) async throws {
-        if let steps = try await stepsToTurnOff(by: name) { _ = try await database.act(if: .always, steps) }
+        if let steps = try await stepsToTurnOff(by: name) { try await database.commit(BlogTransaction(steps)) }
     }
 
     /// Nil if federation is not on.
@@ -57,14 +57,12 @@ extension FederationService {
             body(&setting)
             (setting.state, setting.address, setting.cluster) = (former.state, former.address, former.cluster)
             guard setting != former else { return }
+            var transaction = try BlogTransaction(by: administrator, atLeast: .admin)
+            transaction.replace(Template(exactly: former.fields), in: BlogSpaces.settings, with: setting.fields)
+            transaction.add(.auditEntry("federation", administrator.name, setting.address, "settings"))
             do {
-                return try await database.act(by: administrator, atLeast: .admin) { first in
-                    [
-                        .read(space: BlogSpaces.settings, .init(Template(former.fields.map { .literal($0) }))),
-                        .replace(step: first, .init(setting.fields)),
-                        .auditEntry("federation", administrator.name, setting.address, "settings"),
-                    ]
-                }
+                try await database.commit(transaction)
+                return
             } catch let failure as Failure where failure.code == .statementFailed {
                 // A server or another admin changed the setting.
             }
@@ -174,7 +172,7 @@ extension FederationService {
     private func hasOldServers() async throws -> Bool {
         if memory.isUpgraded.value { return false }
         do throws(Failure) {
-            _ = try await server.run(Transaction([.init(.always, Self.padding + Self.padding.prefix(1))]))
+            try await database.submit(BlogTransaction(Self.padding + Self.padding.prefix(1)))
             memory.isUpgraded.set()
             return false
         } catch {

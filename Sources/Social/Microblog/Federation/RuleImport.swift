@@ -41,7 +41,7 @@ package struct RuleImport: Sendable {
 
     static func confirmed(_ id: String) -> [Value] { [.string(kind), .string(id)] }
 
-    static func template(ofConfirmed id: String) -> Template { Template(confirmed(id).map { .literal($0) }) }
+    static func template(ofConfirmed id: String) -> Template { Template(exactly: confirmed(id)) }
 
     static func id(ofConfirmed fields: [Value]) -> String? {
         fields.count == 2 && fields[0].text == kind ? fields[1].text : nil
@@ -171,13 +171,12 @@ extension FederationService {
         }
         let confirmed = RuleImport.template(ofConfirmed: id)
         let count = parts.reduce(0) { $0 + RuleImport.rules(inPart: $1.tuple.fields).count }
-        try await database.act(by: administrator, atLeast: .admin) { _ in
-            [
-                .takeIfAny(space: FederationSpaces.rules, .init(confirmed)),
-                .write(RuleImport.confirmed(id), to: FederationSpaces.rules),
-                .auditEntry("federation", administrator.name, "\(count)", "import"),
-            ]
-        }
+        let steps: [Transaction.Step] = [
+            .takeIfAny(space: FederationSpaces.rules, .init(confirmed)),
+            .write(RuleImport.confirmed(id), to: FederationSpaces.rules),
+            .auditEntry("federation", administrator.name, "\(count)", "import"),
+        ]
+        try await database.commit(BlogTransaction(by: administrator, atLeast: .admin, steps))
         try await finishImport(id)
     }
 
@@ -198,9 +197,9 @@ extension FederationService {
                 ]
             }
             // Nothing happens if another server was first.
-            _ = try await database.act(if: .take(space: FederationSpaces.rules, .init(exact)), steps)
+            try await database.commitIfMatched(BlogTransaction(if: .take(space: FederationSpaces.rules, .init(exact)), steps))
         }
         let confirmed = RuleImport.template(ofConfirmed: id)
-        _ = try await database.act(if: .always, [.takeIfAny(space: FederationSpaces.rules, .init(confirmed))])
+        try await database.commit(BlogTransaction([.takeIfAny(space: FederationSpaces.rules, .init(confirmed))]))
     }
 }

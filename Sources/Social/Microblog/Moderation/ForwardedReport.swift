@@ -45,22 +45,20 @@ extension ModerationService {
         }
     }
 
-    /// The steps that send a report to the reported person's server; none if that is not possible.
-    /// - first: the number of the first step in its transaction.
-    func steps(
-        toForward posts: [TupleID], by name: AccountName, _ comment: String, from first: Int
-    ) async throws(Failure) -> [Transaction.Step] {
+    /// Adds the steps that send a report to the reported person's server, if that is possible.
+    func addSteps(
+        toForward posts: [TupleID], by name: AccountName, _ comment: String, _ transaction: inout BlogTransaction
+    ) async throws(Failure) {
         guard serverToTell(about: name) != nil,
             let person = index.read({ $0.federation.account(named: name)?.remote })
-        else { return [] }
+        else { return }
         let addresses = try await database.addresses(ofPostsElsewhere: posts)
         let report = ForwardedReport(about: person.id, addresses, comment: comment)
         var act = OutboxEntry(.report, by: "", isByServer: true)
         act.to = [name.text]
-        return [
-            .write(report.fields, to: BlogSpaces.reports, lease: .milliseconds(FederationLimits.actMilliseconds)),
-            act.step(object: .id(ofStep: first)),
-        ]
+        let written = transaction.add(
+            .write(report.fields, to: BlogSpaces.reports, lease: .milliseconds(FederationLimits.actMilliseconds)))
+        transaction.add(act.step(object: written.id))
     }
 
     /// The content of an `OutboxEntry` with the action `report`.
@@ -79,7 +77,7 @@ extension FederationService {
     /// Adds the steps that store a report by another server, as one report about each person.
     /// - Returns: false if the report is ignored, because a rule says so or there are too many.
     func store(
-        _ report: RemoteReport, from sender: RemotePerson, _ steps: inout NumberedSteps
+        _ report: RemoteReport, from sender: RemotePerson, _ transaction: inout BlogTransaction
     ) async throws -> Bool {
         let moderation = notifications.moderation
         var (posts, people) = ([AccountName: [TupleID]](), [AccountName]())
@@ -103,16 +101,15 @@ extension FederationService {
             let shown = index.read { $0.reportable(posts[name] ?? [], of: name, by: reporter) }
             let new = Report(name: name, reporter: reporter, category: "other", comment: comment, posts: shown)
             do {
-                let (whole, more) = try await moderation.filing(new)
+                let whole = try await moderation.file(new, in: &transaction).report
                 try await moderation.copy(shown, about: name, by: reporter)
                 try await moderation.holdPosts(of: whole, for: Limits.leaseMilliseconds)
-                for step in more { steps.add(step) }
-            } catch let problem as BlogError where problem.kind == .tooMany {
+                } catch let problem as BlogError where problem.kind == .tooMany {
                 // The other server knows that it has sent many.
-                return !steps.all.isEmpty
+                return !transaction.steps.isEmpty
             }
         }
-        return !steps.all.isEmpty
+        return !transaction.steps.isEmpty
     }
 }
 

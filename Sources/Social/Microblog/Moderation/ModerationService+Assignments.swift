@@ -24,10 +24,11 @@ extension ModerationService {
     package func assign(report id: TupleID, _ isSet: Bool, by user: SignedInUser) async throws {
         _ = try await openReport(id, for: user)
         let new = [Value.string("assigned"), .id(id.rawValue), .name(user.name)]
-        _ = try await database.act(
-            as: user, atLeast: .moderator,
+        try await database.commit(
+BlogTransaction(
+for: user, atLeast: .moderator,
             [.takeIfAny(space: BlogSpaces.reports, .init(Self.assignment(of: id)))]
-                + (isSet ? [.write(new, to: BlogSpaces.reports, lease: .milliseconds(Limits.leaseMilliseconds))] : []))
+                + (isSet ? [.write(new, to: BlogSpaces.reports, lease: .milliseconds(Limits.leaseMilliseconds))] : [])))
     }
 
     /// A step for the transaction that resolves a report.
@@ -79,10 +80,9 @@ extension ModerationService {
         var report = try await openReport(id, for: user)
         let former = report.template
         report.category = try Report.checked(category: category)
-        // Steps 0 and 1 are the checks of the user's session and account.
-        _ = try await database.act(
-            as: user, atLeast: .moderator,
-            [.read(space: BlogSpaces.reports, .init(former)), .replace(step: 2, .init(report.fields))])
+        var transaction = try BlogTransaction(for: user, atLeast: .moderator)
+        transaction.replace(former, in: BlogSpaces.reports, with: report.fields)
+        try await database.commit(transaction)
         return report
     }
 }

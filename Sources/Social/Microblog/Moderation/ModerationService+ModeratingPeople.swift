@@ -24,7 +24,7 @@ extension ModerationService {
         try user.checkMayModerate(account)
         var left: [TupleID] = []
         _ = try await accounts.change(
-            name, as: user, atLeast: .moderator, telling: .changeProfile(of: account.name)
+            name, as: user, atLeast: .moderator, federating: { .changeProfile(of: account.name, $0) }
         ) { account in
             if parts.contains(.texts) {
                 (account.profile.displayName, account.profile.note, account.profile.fields) = ("", "", [])
@@ -102,7 +102,7 @@ extension ModerationService {
         guard user.role >= .moderator else { throw BlogError.needs(.moderator) }
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         try user.checkMayModerate(account)
-        _ = try await database.act(as: user, atLeast: .moderator, [.auditEntry(what, user.name, account.name)])
+        try await database.commit(BlogTransaction(for: user, atLeast: .moderator, [.auditEntry(what, user.name, account.name)]))
         return account
     }
 }

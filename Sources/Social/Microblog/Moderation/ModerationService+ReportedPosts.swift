@@ -18,12 +18,12 @@ extension ModerationService {
             room -= copy.pictureBytes
             let same = ReportedPost.template(about: name, by: reporter, id)
             do {
-                _ = try await database.act(
-                    if: .always,
-                    [
+                try await database.commit(
+BlogTransaction(
+[
                         .absent(space: BlogSpaces.reports, .init(same)),
                         .write(copy.fields, to: BlogSpaces.reports, lease: .milliseconds(Limits.leaseMilliseconds)),
-                    ])
+                    ]))
             } catch let failure as Failure where failure.code == .statementFailed {
                 // The same report was sent twice at once.
             }

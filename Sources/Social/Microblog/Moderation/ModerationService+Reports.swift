@@ -19,20 +19,22 @@ extension ModerationService {
         // Moderators see the reported posts, so the reporter must be allowed to see them, too. Posts of other people are not part of the report: not
         // every moderator handles reports about those.
         let posts = index.read { $0.reportable(posts, of: name, by: user.name) }
-        let (report, steps) = try await filing(
-            Report(name: name, reporter: user.name, category: category, comment: comment, posts: posts))
-        // Steps 0 and 1 are the checks of the user's session and account.
-        let forwarding = isForwarded ? try await self.steps(toForward: posts, by: name, comment, from: 2) : []
+        var transaction = try BlogTransaction(for: user, atLeast: .user)
+        if isForwarded { try await addSteps(toForward: posts, by: name, comment, &transaction) }
+        let (report, written) = try await file(
+            Report(name: name, reporter: user.name, category: category, comment: comment, posts: posts), in: &transaction)
         try await copy(posts, about: name, by: user.name)
-        let id = try await write(report, forwarding + steps, as: user)
+        let id = try await commit(transaction, writing: report, at: written)
         try await holdPosts(of: report, for: Limits.leaseMilliseconds)
         return id
     }
 
     /// Combines a new report with the open ones of the same reporter about the same posts.
-    /// - Returns: the whole report, and the steps that write it. The last one writes the report itself.
+    /// - Returns: the whole report, and the step that writes it.
     /// - Throws: `tooMany` if the reporter has too many open reports.
-    func filing(_ new: Report) async throws -> (report: Report, steps: [Transaction.Step]) {
+    func file(
+        _ new: Report, in transaction: inout BlogTransaction
+    ) async throws -> (report: Report, written: BlogTransaction.StepReference) {
         let (name, posts) = (new.name, new.posts)
         let own = try await reports(by: new.reporter)
         var all = posts
@@ -61,23 +63,19 @@ extension ModerationService {
             // Several people may have complained there.
             report.comment = String(([new.comment] + comments).joined(separator: "\n").prefix(1_000))
         }
-        var steps: [Transaction.Step] = former.map { .takeIfAny(space: BlogSpaces.reports, .init($0.template)) }
+        for merged in former { transaction.add(.takeIfAny(space: BlogSpaces.reports, .init(merged.template))) }
         // If the same report is sent twice at once, write it only once.
-        steps += [
-            .absent(space: BlogSpaces.reports, .init(report.template)),
-            .write(report.fields, to: BlogSpaces.reports, lease: .milliseconds(Limits.leaseMilliseconds)),
-        ]
-        return (report, steps)
+        transaction.add(.absent(space: BlogSpaces.reports, .init(report.template)))
+        let written = transaction.add(
+            .write(report.fields, to: BlogSpaces.reports, lease: .milliseconds(Limits.leaseMilliseconds)))
+        return (report, written)
     }
 
-    private func write(
-        _ report: Report, _ steps: [Transaction.Step], as user: SignedInUser
+    private func commit(
+        _ transaction: BlogTransaction, writing report: Report, at written: BlogTransaction.StepReference
     ) async throws -> TupleID {
         do {
-            guard case .written(let id, _)? = try await database.act(as: user, atLeast: .user, steps).last else {
-                throw BlogError(.conflict, "The report was not saved.")
-            }
-            return id
+            return try await database.commit(transaction).id(of: written)
         } catch let failure as Failure where failure.code == .statementFailed {
             let same = try await server.read(
                 report.template, from: BlogSpaces.reports, timeout: .none, consistency: .linearizable)
@@ -182,7 +180,7 @@ extension ModerationService {
     }
 
     private func resolve(_ report: Report, by user: SignedInUser) async throws {
-        _ = try await database.act(as: user, atLeast: .moderator, steps(toResolve: report, by: user))
+        try await database.commit(BlogTransaction(for: user, atLeast: .moderator, steps(toResolve: report, by: user)))
         try await releasePosts(reportedBy: report.reporter)
     }
 
@@ -220,15 +218,16 @@ extension ModerationService {
             let report = Report(StoredTuple(id: TupleID(0), tuple: Tuple(Array(kept.dropLast()))))
             if let report { try await holdPosts(of: report, for: Limits.leaseMilliseconds) }
             do {
-                _ = try await database.act(
-                    as: user, atLeast: .moderator,
+                try await database.commit(
+BlogTransaction(
+for: user, atLeast: .moderator,
                     [
-                        .take(space: BlogSpaces.reports, .init(Template(kept.map { .literal($0) }))),
+                        .take(space: BlogSpaces.reports, .init(exactly: kept)),
                         .write(
                             Array(kept.dropLast()), to: BlogSpaces.reports,
                             lease: .milliseconds(Limits.leaseMilliseconds)),
                         .auditEntry("reopen", user.name, kept[0].text ?? "", kept[2].text ?? ""),
-                    ])
+                    ]))
             } catch let failure as Failure where failure.code == .statementFailed { throw Self.isResolvedForGood }
         }
     }

@@ -33,7 +33,7 @@ package struct Report: Sendable, Identifiable {
         ]
     }
 
-    var template: Template { Template(fields.map { .literal($0) }) }
+    var template: Template { Template(exactly: fields) }
 
     static func checked(category: String) throws(BlogError) -> String {
         guard ["spam", "legal", "violation", "other"].contains(category) else {

@@ -227,7 +227,7 @@ extension NotificationService {
         }
         do {
             let isFirst = Transaction.Step.absent(space: space, .init(record.template(anyLast: 1)))
-            _ = try await database.act(if: .always, [isFirst, record.written] + cleaning)
+            try await database.commit(BlogTransaction([isFirst, record.written] + cleaning))
         } catch let failure as Failure where failure.code == .statementFailed {
             // Another server has stored numbers.
             try await database.catchUp(.local)

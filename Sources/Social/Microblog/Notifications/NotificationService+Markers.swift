@@ -41,19 +41,15 @@ extension NotificationService {
         let first: Transaction.Step
         if let former {
             let known = Marker.record(of: user.name, timeline, former.written, version: former.version)
-            first = .take(space: space, .init(Template(known.fields.map { .literal($0) })))
+            first = .take(space: space, .init(exactly: known.fields))
         } else {
             let any = new.fields.prefix(3).map { TemplateField.literal($0) } + [.any, .any]
             first = .absent(space: space, .init(Template(any)))
         }
+        var transaction = BlogTransaction(as: user, [first])
+        let written = transaction.add(.write(new.fields, to: space))
         do {
-            guard
-                case .written(let id, _)? = try await database.act(as: user, [first, .write(new.fields, to: space)])
-                    .last
-            else {
-                return nil
-            }
-            return Marker(new, id.rawValue)
+            return Marker(new, try await database.commit(transaction).id(of: written).rawValue)
         } catch let failure as Failure where failure.code == .statementFailed { return nil }
     }
 }

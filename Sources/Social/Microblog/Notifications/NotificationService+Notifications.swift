@@ -147,9 +147,9 @@ extension NotificationService {
 
     /// Dismisses all notifications of a group.
     package func dismissNotifications(ofGroup key: String, of user: SignedInUser) async throws {
-        try await database.act(
+        try await database.commit(
             as: user,
-            onEach: members(of: key, of: user).map { notification in
+            groups: members(of: key, of: user).map { notification in
                 let fact = Fact.dismissed(by: user.name, notification.id)
                 return [.write(fact.fields, to: fact.space)]
             })
@@ -204,8 +204,8 @@ extension NotificationService {
         guard newest > 0, last != former else { return former }
         let old = Template([.literal(.string("cleared")), .literal(.name(user.name)), .any])
         let new = Fact.cleared(by: user.name, upTo: last)
-        _ = try await database.act(
-            as: user, [.takeIfAny(space: new.space, .init(old)), .write(new.fields, to: new.space)])
+        try await database.commit(
+BlogTransaction(as: user, [.takeIfAny(space: new.space, .init(old)), .write(new.fields, to: new.space)]))
         return former
     }
 

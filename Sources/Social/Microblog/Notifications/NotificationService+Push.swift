@@ -60,7 +60,7 @@ extension NotificationService {
             Transaction.Step.takeIfAny(
                 space: BlogSpaces.own, .init(PushSubscription.template(of: session, by: user.name)))
         }
-        _ = try await database.act(as: user, taken + [subscription.record(of: user.name).written])
+        try await database.commit(BlogTransaction(as: user, taken + [subscription.record(of: user.name).written]))
     }
 
     /// Ends a subscription after the push service has reported that the device is gone.
@@ -127,7 +127,7 @@ extension NotificationService {
     package func replace(_ old: PostponedPush, by new: PostponedPush?) async throws -> Bool {
         let guarded = Transaction.Guard.take(space: BlogSpaces.settings, .init(old.template))
         let steps = new.map { [$0.written(at: clock.now)] } ?? []
-        return try await server.run(Transaction([.init(guarded, steps)])).done != nil
+        return try await database.submit(BlogTransaction(if: guarded, steps)) != nil
     }
 
     /// The user's notification with this `sharedID`; nil if it is gone.

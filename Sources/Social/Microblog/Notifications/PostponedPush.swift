@@ -48,7 +48,7 @@ package struct PostponedPush: Hashable, Sendable {
     // MARK: - Tuples
 
     /// Finds exactly this state. Another server may have begun an attempt.
-    var template: Template { Template(fields.map { .literal($0) }) }
+    var template: Template { Template(exactly: fields) }
 
     static func template(dueBy now: UInt64) -> Template {
         let due = TemplateField.range(lower: .int(0), upper: .id(now), open: false)

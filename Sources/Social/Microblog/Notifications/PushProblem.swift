@@ -34,7 +34,7 @@ package struct PushProblem: Hashable, Sendable {
     }
 
     fileprivate var fields: [Value] { [Self.kind, .string(server), .string(host), .string(cause.rawValue)] }
-    fileprivate var template: Template { Template(fields.map { .literal($0) }) }
+    fileprivate var template: Template { Template(exactly: fields) }
     fileprivate static let template = Template([.literal(kind), .any, .any, .any])
 }
 
@@ -52,11 +52,11 @@ extension NotificationService {
             .takeIfAny(space: BlogSpaces.settings, .init(problem.template)),
             .write(problem.fields, to: BlogSpaces.settings, lease: .milliseconds(PushProblem.milliseconds)),
         ]
-        _ = try await server.run(Transaction([.init(.always, steps)]))
+        try await database.submit(BlogTransaction(steps))
     }
 
     package func forget(_ problem: PushProblem) async throws {
         let steps = [Transaction.Step.takeIfAny(space: BlogSpaces.settings, .init(problem.template))]
-        _ = try await server.run(Transaction([.init(.always, steps)]))
+        try await database.submit(BlogTransaction(steps))
     }
 }

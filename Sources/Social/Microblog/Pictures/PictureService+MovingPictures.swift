@@ -47,11 +47,7 @@ extension PictureService {
     /// - old: all fields of the tuple. It is found by them, so a picture that is changed at this moment stays as it is. An equal tuple may be replaced
     ///   instead.
     func replace(_ old: [Value], by record: PictureRecord) async throws {
-        let former = Transaction.TemplateExpression(Template(old.map { .literal($0) }))
-        let change = Transaction([
-            .init(.read(space: BlogSpaces.media, former), [.replace(step: 0, .init(record.fields()))])
-        ])
-        guard case .written(_, let position)? = try await server.run(change).done?.results.last else { return }
-        await index.wait(for: position)
+        let former = Transaction.Guard.read(space: BlogSpaces.media, .init(exactly: old))
+        try await database.commitIfMatched(BlogTransaction(if: former, [.replace(.guard, with: record.fields())]))
     }
 }

@@ -42,7 +42,7 @@ extension PictureService {
             .write(Self.use(Self.removed, image, by: name), to: BlogSpaces.own, lease: Self.lease),
         ]
         do throws(Failure) {
-            _ = try await server.run(Transaction([.init(.always, steps)]))
+            try await database.submit(BlogTransaction(steps))
             return true
         } catch {
             guard error.code == .statementFailed else { throw error }

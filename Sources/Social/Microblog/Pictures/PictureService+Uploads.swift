@@ -82,16 +82,13 @@ extension PictureService {
             try checkRoom(for: made.full.bytes.count + (made.small?.bytes.count ?? 0), of: user)
             record.files = try await files(of: made.full.bytes, made)
         }
-        let steps: [Transaction.Step] = [
+        // The server writes the tuple, because it has checked the bytes.
+        var transaction = try BlogTransaction(for: user, atLeast: .user)
+        let written = transaction.add(
             .write(
                 record.fields(isOpen ? nil : .bytes(made.full.bytes)), to: BlogSpaces.media,
-                lease: .milliseconds(looseImageMilliseconds))
-        ]
-        // The server writes the tuple, because it has checked the bytes.
-        guard case .written(let id, _)? = try await database.act(as: user, atLeast: .user, steps).first else {
-            throw BlogError(.conflict, "The picture was not saved.")
-        }
-        return AttachedPicture(id, record)
+                lease: .milliseconds(looseImageMilliseconds)))
+        return AttachedPicture(try await database.commit(transaction).id(of: written), record)
     }
 
     /// Stores the files of a picture outside the tuplespace, both sizes at the same time.

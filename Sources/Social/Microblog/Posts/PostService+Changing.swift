@@ -122,27 +122,25 @@ extension PostService {
 
     /// - steps: done in the same transaction if possible, and before the replacement otherwise.
     private func replace(_ post: Post, by new: Post, _ steps: [Transaction.Step], as user: SignedInUser) async throws {
-        // The server writes limited posts for their authors. Its transaction has one more step, which checks the account.
+        // The server writes limited posts for their authors.
         let isPlain = new.limited == nil
-        func act(_ steps: [Transaction.Step]) async throws {
-            _ =
-                isPlain
-                ? try await database.act(as: user, steps, telling: .edit(post.id))
-                : try await database.act(as: user, atLeast: .user, steps, telling: .edit(post.id))
-        }
+        var transaction = try isPlain ? BlogTransaction(as: user, steps) : BlogTransaction(for: user, atLeast: .user, steps)
         guard let found = try await onlyOne(post) else {
-            try await act(steps)
+            let action = LocalAction.edit(post.id, newVersion: nil)
+            transaction.federate(action)
+            try await database.commit(transaction)
             try await replace(post, by: new, in: isPlain ? database.store.acting(as: .user(user.name.text)) : server)
-            return try await database.tellAgain(.edit(post.id), as: user)
+            return try await database.federateAgain(action, as: user)
         }
-        let change: [Transaction.Step] =
-            post.space == new.space
-            ? [
-                .read(space: post.space, found),
-                .replace(step: steps.count + (isPlain ? 1 : 2), .init(new.fields)),
-            ] : [.take(space: post.space, found), .write(new.fields, to: new.space)]
+        if post.space == new.space {
+            transaction.replace(found, in: post.space, with: new.fields)
+        } else {
+            transaction.add(.take(space: post.space, .init(found)))
+            transaction.add(.write(new.fields, to: new.space))
+        }
+        transaction.federate(.edit(post.id, newVersion: isPlain ? nil : new))
         do {
-            try await act(steps + change)
+            try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed { throw PostHasChanged(post: post) }
     }
 
@@ -170,13 +168,13 @@ extension PostService {
     /// - Returns: nil if another post has the same content, or the post is longer than any that servers write. Then change the post by its id, after
     ///   the transaction that checks the user.
     /// - Throws: `PostHasChanged` if the content is different by now.
-    func onlyOne(_ post: Post) async throws -> Transaction.TemplateExpression? {
+    func onlyOne(_ post: Post) async throws -> Template? {
         guard [post.user.text, post.topic, post.message].allSatisfy({ $0.utf8.count <= PostRules.messageBytes }) else {
             return nil
         }
-        let template = Template(post.fields.map { .literal($0) })
+        let template = Template(exactly: post.fields)
         let alike = try await server.readAll(template, from: post.space, page: Page(limit: 2)).tuples
-        if alike.map(\.id) == [post.tupleID] { return .init(template) }
+        if alike.map(\.id) == [post.tupleID] { return template }
         let itself = try await server.readAll(template, from: post.space, page: Page(only: post.tupleID)).tuples
         guard !itself.isEmpty else { throw PostHasChanged(post: post) }
         return nil

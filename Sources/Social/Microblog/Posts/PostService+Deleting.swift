@@ -84,16 +84,16 @@ extension PostService {
     private func take(
         _ post: Post, as user: SignedInUser, atLeast role: Account.Role, _ steps: [Transaction.Step]
     ) async throws {
-        let deed = LocalAction.delete(post.id, by: post.user)
+        var transaction = try BlogTransaction(for: user, atLeast: role, steps, federating: .delete(post.id, by: post.user))
         guard let found = try await onlyOne(post) else {
-            _ = try await database.act(as: user, atLeast: role, steps, telling: deed)
+            try await database.commit(transaction)
             let taken = try await server.take(post.tupleID, from: post.space)
             guard taken.tuple != nil else { throw PostHasChanged(post: post) }
             return await index.wait(for: taken.position)
         }
+        transaction.add(.take(space: post.space, .init(found)))
         do {
-            _ = try await database.act(
-                as: user, atLeast: role, steps + [.take(space: post.space, found)], telling: deed)
+            try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed { throw PostHasChanged(post: post) }
     }
 
@@ -109,7 +109,7 @@ extension PostService {
         guard let kept = try await deleted(id, by: user), let author = kept[0].name else { throw isGone }
         let fields = Array(kept.dropLast())
         var steps: [Transaction.Step] = [
-            .take(space: BlogSpaces.limited, .init(Template(kept.map { .literal($0) }))),
+            .take(space: BlogSpaces.limited, .init(exactly: kept)),
             .absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: id))),
             .write(fields, to: BlogSpaces.limited),
         ]
@@ -119,9 +119,10 @@ extension PostService {
         try await pictures.show(images, by: author)
         for (template, space) in Self.facts(of: id) { try await renew(template, space, lease: .forever) }
         do {
-            _ = try await database.act(
-                as: user, atLeast: author == user.name ? .user : .moderator, steps,
-                telling: .undo(.delete(id, by: author)))
+            try await database.commit(
+BlogTransaction(
+for: user, atLeast: author == user.name ? .user : .moderator, steps,
+                federating: .restore(id, by: author)))
         } catch {
             // Let the pictures, likes and answers expire after all, unless a second click has already restored the post.
             let there = try await server.read(

@@ -16,17 +16,17 @@ extension PostService {
         guard mark != .boost || !isSet || !post.visibility.isClosed else {
             throw BlogError(.notAllowed, "This post is not for everybody, so nobody can boost it.")
         }
-        let (fact, deed): (Fact, LocalAction?) =
+        let fact: Fact =
             switch mark {
-            case .favourite: (.favourite(by: user.name, post: id.rawValue, author: post.user), .like(id))
-            case .boost: (.boost(by: user.name, post: id.rawValue, author: post.user), .boost(id))
-            case .bookmark: (.bookmark(by: user.name, post: id.rawValue), nil)
+            case .favourite: .favourite(by: user.name, post: id.rawValue, author: post.user)
+            case .boost: .boost(by: user.name, post: id.rawValue, author: post.user)
+            case .bookmark: .bookmark(by: user.name, post: id.rawValue)
             }
         // A mark of a post from elsewhere ends after the post, which expires.
         if isSet { await database.keep(id, withThread: false) }
         let lease =
             post.limited?.remote == nil
             ? Timeout.forever : .milliseconds(FederationLimits.markedPostMilliseconds)
-        return try await database.set(fact, isSet, as: user, telling: deed, lease: lease)
+        return try await database.set(fact, isSet, as: user, lease: lease)
     }
 }

@@ -16,12 +16,13 @@ extension PostService {
         let vote = Vote(by: user.name, post: post, choices: choices, question: results.poll.question)
         let same = Vote.template(by: user.name, post: post, question: vote.question)
         do {
-            _ = try await database.act(
-                as: user,
+            try await database.commit(
+BlogTransaction(
+as: user,
                 [
                     .absent(space: BlogSpaces.relations, .init(same)),
                     .write(vote.record.fields, to: BlogSpaces.relations),
-                ], telling: .nothing)
+                ], federating: .nothing))
         } catch let failure as Failure where failure.code == .statementFailed {
             throw BlogError(.invalid, Self.hasVoted)
         }

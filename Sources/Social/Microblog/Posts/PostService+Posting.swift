@@ -178,29 +178,28 @@ extension PostService {
     ) async throws -> TupleID {
         let showing = PictureService.steps(toShow: draft.details.images.map(\.id), by: user.name)
         guard post.limited != nil else {
-            let id = Transaction.Field.id(ofStep: 1)
-            var steps = Self.steps(toWrite: post, of: draft, id, draft.details, answering: parent) + showing
+            var transaction = BlogTransaction(as: user, authorizedBy: guarded)
+            let written = Self.add(post, of: draft, answering: parent, to: &transaction)
+            transaction.add(contentsOf: showing)
             // A suspended user has no session, but may have scheduled posts. So check the account, too.
             if guarded != nil {
-                steps.append(.read(space: BlogSpaces.accounts, .init(Account.template(of: user.account, as: nil))))
+                transaction.add(.read(space: BlogSpaces.accounts, .init(Account.template(of: user.account, as: nil))))
             }
-            let results = try await database.act(as: user, steps, telling: .post(id), key: key, authorizedBy: guarded)
-            guard case .written(let id, _)? = results.first else { throw Self.notMade }
-            return id
+            transaction.federate(.post(post, written))
+            return try await database.commit(transaction, key: key).id(of: written)
         }
         let key = key.map { IdempotencyKey(key: "\(user.name)/\($0.key)", digest: $0.digest) }
         let rights = try index.read { state in
             Result { () throws(Failure) in try state.stepsToAsk(whether: user, mayPostTo: post.topic) }
         }.get()
-        guard let written = draft.written else {
-            let id = Transaction.Field.id(ofStep: 2 + rights.count)
-            let steps = rights + Self.steps(toWrite: post, of: draft, id, nil, answering: parent) + showing
-            let results = try await database.act(
-                as: user, atLeast: .user, steps, telling: .post(id), key: key, authorizedBy: guarded)
-            guard case .written(let id, _)? = results.dropFirst(rights.count).first else { throw Self.notMade }
-            return id
+        if let time = draft.written {
+            return try await write(post, of: draft, from: time, answering: parent, rights, showing, as: user)
         }
-        return try await write(post, of: draft, from: written, answering: parent, rights, showing, as: user)
+        var transaction = try BlogTransaction(for: user, atLeast: .user, authorizedBy: guarded, rights)
+        let written = Self.add(post, of: draft, answering: parent, to: &transaction)
+        transaction.add(contentsOf: showing)
+        transaction.federate(.post(post, written))
+        return try await database.commit(transaction, key: key).id(of: written)
     }
 
     /// Writes an imported post, with an id made of its original time. The lowest 15 bits tell apart posts of the same moment. The bit above them is
@@ -217,12 +216,12 @@ extension PostService {
         var post = post
         for attempt: UInt64 in 0..<64 {
             post.id = TupleID(time | 0x8000 | (hash.value &+ attempt) & 0x7fff)
-            let named = Transaction.TemplateExpression(LimitedPost.template(called: post.id))
-            let steps = rights + [.absent(space: BlogSpaces.limited, named)]
+            var transaction = try BlogTransaction(for: user, atLeast: .user, rights, federating: .nothing)
+            transaction.add(.absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: post.id))))
+            Self.add(post, of: draft, answering: parent, to: &transaction)
+            transaction.add(contentsOf: showing)
             do {
-                let id = Transaction.Field.value(.id(post.id.rawValue))
-                let written = Self.steps(toWrite: post, of: draft, id, nil, answering: parent)
-                _ = try await database.act(as: user, atLeast: .user, steps + written + showing, telling: .nothing)
+                try await database.commit(transaction)
                 return post.id
             } catch let failure as Failure where failure.code == .statementFailed {
                 let there = try await server.read(
@@ -239,15 +238,18 @@ extension PostService {
 
     private static let notMade = BlogError(.conflict, "The post was not saved.")
 
-    /// - id: the post's id, which only the transaction knows.
-    private static func steps(
-        toWrite post: Post, of draft: Draft, _ id: Transaction.Field, _ details: PostDetails?,
-        answering parent: Post?
-    ) -> [Transaction.Step] {
-        var steps: [Transaction.Step] = [.write(post.fields, to: post.space)]
+    /// Adds the steps that write a post and the facts about it.
+    /// - Returns: the step that writes the post itself.
+    @discardableResult
+    private static func add(
+        _ post: Post, of draft: Draft, answering parent: Post?, to transaction: inout BlogTransaction
+    ) -> BlogTransaction.StepReference {
+        let written = transaction.add(.write(post.fields, to: post.space))
+        // An imported post has an id of its own. Any other post gets the id of its tuple.
+        let id = post.isBackfilled ? Transaction.Field.value(.id(post.id.rawValue)) : written.id
         func add(_ kind: String, _ more: [Value]) {
             let fields = [.value(.string(kind)), .value(.name(post.user)), id] + more.map { .value($0) }
-            steps.append(.write(space: BlogSpaces.relations, .init(fields), lease: .forever))
+            transaction.add(.write(space: BlogSpaces.relations, .init(fields), lease: .forever))
         }
         if let parent { add("reply", [.id(parent.id.rawValue), .name(parent.user)]) }
         if let quoted = draft.quoted { add("quote", [.id(quoted.post.rawValue)]) }
@@ -255,8 +257,9 @@ extension PostService {
         if draft.quotePolicy != .everybody, !post.visibility.isClosed {
             add("quote-policy", [.string(draft.quotePolicy.rawValue)])
         }
-        if let details, details != PostDetails() { add("details", [details.value]) }
-        return steps
+        // A limited post has its details in its own tuple.
+        if post.limited == nil, draft.details != PostDetails() { add("details", [draft.details.value]) }
+        return written
     }
 
     func check(_ details: PostDetails) throws {

@@ -59,7 +59,7 @@ extension PostService {
             steps.append(.read(space: BlogSpaces.relations, template(.follow(by: user.name, author))))
         }
         do {
-            _ = try await database.act(if: .always, steps)
+            try await database.commit(BlogTransaction(steps))
         } catch let failure as Failure where failure.code == .statementFailed {
             throw Self.refusal(by: author, .nobody)
         }
@@ -81,7 +81,7 @@ extension PostService {
         let fact = Fact.quotePolicy(by: user.name, post: id.rawValue, policy)
         let taken = Transaction.Step.takeIfAny(space: fact.space, .init(Self.policyTemplate(of: id, by: user.name)))
         let written = policy == .everybody ? [] : [Transaction.Step.write(fact.fields, to: fact.space)]
-        _ = try await database.act(as: user, [taken] + written, telling: .edit(id))
+        try await database.commit(BlogTransaction(as: user, [taken] + written, federating: .edit(id, newVersion: nil)))
     }
 
     /// Withdraws the user's post from a quote, or shows it there again. The user need not see the quote: its author may have blocked them.
@@ -101,7 +101,7 @@ extension PostService {
             throw BlogError(.notAllowed, "Only the author of the quoted post can withdraw it.")
         }
         let fact = Fact.withdrawnQuote(by: user.name, post: quote.rawValue, of: known)
-        try await database.set(fact, isWithdrawn, as: user, telling: .withdrawQuote(quote))
+        try await database.set(fact, isWithdrawn, as: user)
     }
 
     /// Whether a user may quote a post that they can read.

@@ -16,14 +16,12 @@ extension PostService {
         later.time = time
         try later.check(by: user.name, in: index)
         let images = draft.details.images.map(\.id)
-        let steps = [later.record(by: user.name).written] + PictureService.steps(toShow: images, by: user.name)
-        let results = try await pictures.holding(images, of: user) {
-            try await database.act(as: user, steps, key: key)
+        var transaction = BlogTransaction(as: user)
+        let written = transaction.add(later.record(by: user.name).written)
+        transaction.add(contentsOf: PictureService.steps(toShow: images, by: user.name))
+        later.id = try await pictures.holding(images, of: user) {
+            try await database.commit(transaction, key: key).id(of: written)
         }
-        guard case .written(let id, _)? = results.first else {
-            throw BlogError(.conflict, "The post was not saved.")
-        }
-        later.id = id
         return later
     }
 
@@ -129,16 +127,13 @@ extension PostService {
     private func hold(_ later: ScheduledPost) async throws {
         var held = later
         held.isHeld = true
-        _ = try await database.act(
-            if: .always,
-            [
-                .read(space: BlogSpaces.own, later.template),
-                .replace(step: 1, .init(held.record(by: later.by).fields)),
-            ])
+        var transaction = BlogTransaction()
+        transaction.replace(later.template, in: BlogSpaces.own, with: held.record(by: later.by).fields)
+        try await database.commit(transaction)
     }
 
     private func publish(_ later: ScheduledPost, as user: SignedInUser, at time: UInt64) async throws -> Status {
-        let taken = Transaction.Guard.take(space: BlogSpaces.own, later.template)
+        let taken = Transaction.Guard.take(space: BlogSpaces.own, .init(later.template))
         var now = later
         // The post is late if no server was running. The end of its poll moves, too.
         now.time = time

@@ -37,7 +37,7 @@ package struct ScheduledPost: Equatable, Sendable, Identifiable {
     /// The time that publishing takes at most while all servers run.
     private static let usualDelay: UInt64 = 60_000
 
-    var template: Transaction.TemplateExpression { .init(record(by: by).template) }
+    var template: Template { record(by: by).template }
 }
 
 extension ScheduledPost: ChangeableRecord {

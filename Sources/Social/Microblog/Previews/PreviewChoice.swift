@@ -59,11 +59,11 @@ extension PreviewService {
     }
 
     package func turn(on isOn: Bool, by user: SignedInUser) async throws {
-        _ = try await database.act(as: user, atLeast: .admin, steps(toTurnOn: isOn, user.name))
+        try await database.commit(BlogTransaction(for: user, atLeast: .admin, steps(toTurnOn: isOn, user.name)))
     }
 
     package func turn(on isOn: Bool, byOperator name: AccountName) async throws {
-        _ = try await server.run(Transaction([.init(.always, steps(toTurnOn: isOn, name))]))
+        try await database.submit(BlogTransaction(steps(toTurnOn: isOn, name)))
     }
 
     private func steps(toTurnOn isOn: Bool, _ name: AccountName) throws -> [Transaction.Step] {

@@ -49,18 +49,18 @@ extension RelationshipService {
             throw BlogError(.tooMany, "You already have \(BlogLimits.collections) collections, the most you can.")
         }
         for name in people { try checkCanCollect(name, for: user) }
-        let id = Transaction.Field.id(ofStep: 1)
+        var transaction = BlogTransaction(as: user, federating: .nothing)
+        let written = transaction.add(collection.record(by: user.name).written)
         // Older servers have room for few steps. The people beyond them follow.
         let first = people.prefix(Limits.fewSteps - 1)
-        let entries = first.map { name in
-            let fields = [.value(.string(PersonalRecord.Kind.collected.rawValue)), .value(.name(user.name)), id]
-            return Transaction.Step.write(
-                space: PersonalRecord.Kind.collected.space, .init(fields + [.value(.name(name))]), lease: .forever)
+        let kind = PersonalRecord.Kind.collected
+        for name in first {
+            let fields: [Transaction.Field] = [
+                .value(.string(kind.rawValue)), .value(.name(user.name)), written.id, .value(.name(name)),
+            ]
+            transaction.add(.write(space: kind.space, .init(fields), lease: .forever))
         }
-        let steps = [collection.record(by: user.name).written] + entries
-        guard case .written(let made, _)? = try await database.act(as: user, steps, telling: .nothing).first else {
-            throw BlogDatabase.notKept
-        }
+        let made = try await database.commit(transaction).id(of: written)
         for name in people.dropFirst(first.count) { _ = try await add(name, toCollection: made, as: user) }
         return made
     }
@@ -93,13 +93,15 @@ extension RelationshipService {
             PersonalRecord(.collected, by: user.name, [.id(id.rawValue), .name(name)])
         }
         let (new, space) = (entry(of: name), PersonalRecord.Kind.collected.space)
-        var steps: [Transaction.Step] = [.absent(space: space, .init(new.template)), new.written]
+        var transaction = BlogTransaction(as: user, federating: .nothing)
         // Somebody whom the collection no longer shows makes room first.
         if known.count >= BlogLimits.collectedPeople, let hidden = known.keys.filter({ shown[$0] == nil }).min() {
-            steps.insert(.takeIfAny(space: space, .init(entry(of: hidden).template)), at: 0)
+            transaction.add(.takeIfAny(space: space, .init(entry(of: hidden).template)))
         }
+        transaction.add(.absent(space: space, .init(new.template)))
+        let written = transaction.add(new.written)
         do {
-            if case .written(let id, _)? = try await database.act(as: user, steps, telling: .nothing).last { return id }
+            return try await database.commit(transaction).id(of: written)
         } catch let failure as Failure where failure.code == .statementFailed {
             // Another app of the user has just added the same person.
             let there = try await server.read(new.template, from: space, timeout: .none, consistency: .linearizable)
@@ -116,9 +118,7 @@ extension RelationshipService {
         guard [record.by, record.values.last?.name].contains(user.name) else { throw BlogError.noRecord }
         // The server does it, because the tuple may belong to somebody else.
         let step = Transaction.Step.takeIfAny(space: record.kind.space, .init(record.template))
-        guard try await database.act(if: BlogDatabase.isSignedIn(user), [step], telling: .nothing) != nil else {
-            throw BlogError.signedOut
-        }
+        try await database.commit(BlogTransaction(for: user, [step], federating: .nothing))
         // A program may have written the tuple several times.
         try await database.takeAll(record.template, record.kind.space)
     }

@@ -12,7 +12,7 @@ extension RelationshipService {
     {
         guard followOptions != self.followOptions(of: user.name, about: other) else { return }
         try followOptions.check()
-        _ = try await database.act(as: user, steps(to: followOptions, about: other, by: user.name))
+        try await database.commit(BlogTransaction(as: user, steps(to: followOptions, about: other, by: user.name)))
     }
 
     func steps(
@@ -43,7 +43,7 @@ extension RelationshipService {
         let steps: [Transaction.Step] = [
             .takeIfAny(space: mute.space, .init(mute.template)), .write(mute.fields, to: mute.space, lease: lease),
         ]
-        _ = try await database.act(as: user, steps + self.steps(to: followOptions, about: name, by: user.name))
+        try await database.commit(BlogTransaction(as: user, steps + self.steps(to: followOptions, about: name, by: user.name)))
     }
 
     /// Resets the settings that only make sense while the user follows or mutes somebody.
@@ -61,7 +61,7 @@ extension RelationshipService {
         if personal?.endorsed[name] != nil {
             records.append(PersonalRecord(.endorsement, by: user.name, [.name(name)]))
         }
-        try await database.act(as: user, onEach: records.map { [.takeIfAny(space: $0.kind.space, .init($0.template))] })
+        try await database.commit(as: user, groups: records.map { [.takeIfAny(space: $0.kind.space, .init($0.template))] })
     }
 
     /// Removes a follower, without blocking them.
@@ -69,16 +69,13 @@ extension RelationshipService {
         let follow = Fact.follow(by: name, user.name)
         // Somebody who follows again needs a new answer.
         let approval = PersonalRecord(.approvedFollower, by: user.name, [.name(name)])
+        // The tuple belongs to the other person, so the server takes it.
+        var transaction = BlogTransaction(for: user)
+        let taken = transaction.add(.take(space: follow.space, .init(follow.template)))
+        transaction.add(.takeIfAny(space: approval.kind.space, .init(approval.template)))
+        transaction.federate(.remove(follow, taken))
         do {
-            // The tuple belongs to the other person, so the server takes it.
-            let results = try await database.act(
-                if: BlogDatabase.isSignedIn(user),
-                [
-                    .take(space: follow.space, .init(follow.template)),
-                    .takeIfAny(space: approval.kind.space, .init(approval.template)),
-                ],
-                telling: .removeFollower(name), by: user.name)
-            if results == nil { throw BlogError.signedOut }
+            try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed {
             // This person did not follow the user.
             return

@@ -73,9 +73,9 @@ extension RelationshipService {
                 .tooMany,
                 "Your lists can have \(BlogLimits.listMembers) people in total, and they already have \(count).")
         }
-        try await database.act(
+        try await database.commit(
             as: user,
-            onEach: Set(names).sorted().map { name in
+            groups: Set(names).sorted().map { name in
                 let member = PersonalRecord.member(name, of: id, by: user.name)
                 return [.takeIfAny(space: BlogSpaces.own, .init(member.template)), member.written]
             })
@@ -83,9 +83,9 @@ extension RelationshipService {
 
     package func remove(_ names: [AccountName], fromList id: TupleID, as user: SignedInUser) async throws {
         _ = try list(id, of: user.name)
-        try await database.act(
+        try await database.commit(
             as: user,
-            onEach: Set(names).sorted().map { name in
+            groups: Set(names).sorted().map { name in
                 [.takeIfAny(space: BlogSpaces.own, .init(PersonalRecord.member(name, of: id, by: user.name).template))]
             })
     }

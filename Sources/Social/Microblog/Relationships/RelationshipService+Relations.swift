@@ -17,17 +17,18 @@ extension RelationshipService {
             try await resetFollowOptions(about: name, after: .mute, as: user)
         case .block:
             let wasFollower = index.read { $0.followers[user.name]?[name] != nil }
-            try await database.set(.block(by: user.name, name), isSet, as: user, telling: .block(name))
+            try await database.set(.block(by: user.name, name), isSet, as: user)
             guard isSet else { return }
             if wasFollower {
                 let record = PersonalRecord(.formerFollower, by: user.name, [.name(name)])
                 let lease = Timeout.milliseconds(BlogLimits.formerFollowerMilliseconds)
-                _ = try await database.act(
-                    as: user,
+                try await database.commit(
+BlogTransaction(
+as: user,
                     [
                         .takeIfAny(space: record.kind.space, .init(record.template)),
                         .write(record.fields, to: record.kind.space, lease: lease),
-                    ])
+                    ]))
             }
             try await unfollow(name, as: user)
             // The other person stops following, too.
@@ -60,8 +61,7 @@ extension RelationshipService {
         if index.read({ $0.federation.setting != nil }), name.isRemote {
             return try await follow(elsewhere: name, settings ?? [], as: user)
         }
-        try await database.set(
-            .follow(by: user.name, name), true, as: user, telling: .follow(name), with: settings ?? [])
+        try await database.set(.follow(by: user.name, name), true, as: user, with: settings ?? [])
     }
 
     /// Asks somebody elsewhere. The server writes this for the user: an imported list may have more people than the acts that users may write.
@@ -75,12 +75,14 @@ extension RelationshipService {
         guard let person else { throw BlogError.noAccount }
         let fact = Fact.follow(by: user.name, name)
         let known = RemotePerson.template(id: person.id, name: person.name)
-        let steps: [Transaction.Step] = [
-            .read(space: FederationSpaces.people, .init(known)), .absent(space: fact.space, .init(fact.template)),
-            .write(fact.fields, to: fact.space),
-        ]
+        var transaction = try BlogTransaction(for: user, atLeast: .user)
+        transaction.add(.read(space: FederationSpaces.people, .init(known)))
+        transaction.add(.absent(space: fact.space, .init(fact.template)))
+        let written = transaction.add(.write(fact.fields, to: fact.space))
+        transaction.add(contentsOf: settings)
+        transaction.federate(.add(fact, written))
         do {
-            _ = try await database.act(as: user, atLeast: .user, steps + settings, telling: .follow(name))
+            try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed {
             let found = try await server.read(fact.template, from: fact.space, timeout: .none, consistency: .local)
             // The user follows them already, or this server has just forgotten them.
@@ -95,19 +97,19 @@ extension RelationshipService {
         if name.isRemote {
             // Only servers may write to the space that says who has accepted.
             let accepted = RemoteFollow.template(of: name.text, by: user.name.text)
-            let steps: [Transaction.Step] = [
-                .take(space: fact.space, .init(fact.template)),
-                .takeIfAny(space: FederationSpaces.people, .init(accepted)),
-            ]
+            var transaction = try BlogTransaction(for: user, atLeast: .user)
+            let taken = transaction.add(.take(space: fact.space, .init(fact.template)))
+            transaction.add(.takeIfAny(space: FederationSpaces.people, .init(accepted)))
+            transaction.federate(.remove(fact, taken))
             do {
-                _ = try await database.act(as: user, atLeast: .user, steps, telling: .undo(.follow(name)))
+                try await database.commit(transaction)
                 // A program may have written the tuple several times.
                 try await database.takeAll(fact.template, fact.space)
             } catch let failure as Failure where failure.code == .statementFailed {
                 // The user did not follow them.
             }
         } else {
-            try await database.set(fact, false, as: user, telling: .follow(name))
+            try await database.set(fact, false, as: user)
         }
         try await resetFollowOptions(about: name, after: .follow, as: user)
     }

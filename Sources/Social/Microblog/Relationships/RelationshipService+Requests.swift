@@ -25,13 +25,13 @@ extension RelationshipService {
         guard isAccepted else { return try await removeFollower(name, as: user) }
         let follow = Fact.follow(by: name, user.name)
         let approval = PersonalRecord(.approvedFollower, by: user.name, [.name(name)])
+        var transaction = try BlogTransaction(for: user, atLeast: .user)
+        let request = transaction.add(.read(space: follow.space, .init(follow.template)))
+        transaction.add(.takeIfAny(space: approval.kind.space, .init(approval.template)))
+        transaction.add(approval.written)
+        transaction.federate(.acceptFollower(name, request))
         do {
-            _ = try await database.act(
-                as: user, atLeast: .user,
-                [
-                    .read(space: follow.space, .init(follow.template)),
-                    .takeIfAny(space: approval.kind.space, .init(approval.template)), approval.written,
-                ], telling: .acceptFollower(name))
+            try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed {
             // The person has just withdrawn the request.
             throw BlogError.noRecord
@@ -58,8 +58,8 @@ extension RelationshipService {
         let found = try await server.readAll(template, from: space, page: Page(only: id), consistency: .local)
         guard let fields = found.tuples.first?.tuple.fields else { return }
         // A crash between two commands would lose the follow.
-        let old = Transaction.TemplateExpression(Template(fields.map { .literal($0) }))
-        _ = try await database.act(if: .take(space: space, old), [.write(fields, to: space)], telling: .nothing)
+        let old = Transaction.TemplateExpression(exactly: fields)
+        try await database.commitIfMatched(BlogTransaction(if: .take(space: space, old), [.write(fields, to: space)], federating: .nothing))
     }
 }
 
@@ -113,24 +113,24 @@ extension BlogDatabase {
     func approveFollowers(_ isSet: Bool, as user: SignedInUser) async throws {
         let record = PersonalRecord(.approvesFollowers, by: user.name, [.bool(true)])
         let (space, template) = (record.kind.space, Transaction.TemplateExpression(record.template))
-        do {
-            guard !isSet else {
-                let steps: [Transaction.Step] = [.absent(space: space, template), record.written]
-                _ = try await act(
-                    as: user, atLeast: .user, steps + FederationService.padding, telling: .changeProfile(of: user.name))
-                return
+        var transaction = try BlogTransaction(for: user, atLeast: .user, federating: .changeProfile(of: user.name, nil))
+        if isSet {
+            transaction.add(.absent(space: space, template))
+            transaction.add(record.written)
+            transaction.add(contentsOf: FederationService.padding)
+        } else {
+            let taken = transaction.add(.take(space: space, template))
+            if index.read({ $0.federation.setting != nil }) {
+                // All follow requests are accepted now. Remote followers still have to learn of it.
+                let waiting = PersonalRecord(.acceptingFollowers, by: user.name, [])
+                let fields = waiting.fields.map { Transaction.Field.value($0) } + [taken.id]
+                transaction.add(.write(space: space, .init(fields), lease: .forever))
             }
-            // Everybody who waits is a follower now. Those elsewhere still have to learn of it.
-            let waiting = PersonalRecord(.acceptingFollowers, by: user.name, [])
-            let fields = waiting.fields.map { Transaction.Field.value($0) }
-            // The first step checks the account.
-            let rest = Transaction.Step.write(space: space, .init(fields + [.id(ofStep: 2)]), lease: .forever)
-            let isFederated = index.read { $0.federation.setting != nil }
-            _ = try await act(
-                as: user, atLeast: .user, [.take(space: space, template)] + (isFederated ? [rest] : []),
-                telling: .changeProfile(of: user.name))
+        }
+        do {
+            try await commit(transaction)
             // A program may have written the tuple several times.
-            try await takeAll(record.template, space)
+            if !isSet { try await takeAll(record.template, space) }
         } catch let failure as Failure where failure.code == .statementFailed {
             // It was so already.
         } catch let failure as Failure where failure.code == .unsupported {

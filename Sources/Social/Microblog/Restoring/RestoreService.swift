@@ -120,7 +120,7 @@ package struct RestoreService: BlogService {
             // A backup contains the claim of the server that made it. The next backup must not wait until the claim expires.
             backups.claim.removal,
         ]
-        _ = try await server.run(Transaction([.init(.always, steps)]))
+        try await database.submit(BlogTransaction(steps))
     }
 
     /// The keys of accounts whose password was set after the restore: by an earlier attempt, or by somebody who changed it since.
@@ -168,12 +168,12 @@ package struct RestoreService: BlogService {
             let lease = isBrowser ? .milliseconds(SessionRecord.browserLifetimeMilliseconds - away) : session.lease
             let same = Template.strings(digest.text, nil, nil, nil, nil, nil)
             do {
-                _ = try await database.act(
-                    if: .always,
-                    [
+                try await database.commit(
+BlogTransaction(
+[
                         .absent(space: BlogSpaces.sessions, .init(same)),
                         .write(session.fields, to: BlogSpaces.sessions, lease: lease),
-                    ])
+                    ]))
             } catch let failure as Failure where failure.code == .statementFailed {
                 // An earlier attempt opened it.
             }
@@ -194,7 +194,7 @@ package struct RestoreService: BlogService {
                 _ = try await accounts.change(deed.name, byOperator: "operator", role: role)
             case .suspension, .deletedAccount: _ = try await sessions.endSessions(of: deed.name)
             case .signOut, .token: if let digest = deed.session { try await sessions.endSession(digest) }
-            case .password: _ = try await database.act(if: .always, Self.passwordSteps(deed))
+            case .password: try await database.commit(BlogTransaction(Self.passwordSteps(deed)))
             case .role, .deletedPosts: break
             }
         } catch is BlogError {
@@ -253,9 +253,10 @@ package struct RestoreService: BlogService {
             _ = try await accounts.setRole(Account.Role(rawValue: deed.detail) ?? .user, of: deed.name, by: user)
         case .signOut, .token: if let digest = deed.session { try await sessions.endSession(digest) }
         case .password:
-            _ = try await database.act(
-                as: user, atLeast: .admin,
-                Self.passwordSteps(deed) + [.auditEntry("password", user.name, deed.name)])
+            try await database.commit(
+BlogTransaction(
+for: user, atLeast: .admin,
+                Self.passwordSteps(deed) + [.auditEntry("password", user.name, deed.name)]))
         case .deletedPosts:
             for post in deed.posts {
                 do {

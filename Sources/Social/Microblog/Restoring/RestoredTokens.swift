@@ -32,7 +32,7 @@ extension RestoreService {
                         Self.kind, .id(restored.time), .int(Int64(number)), .int(Int64(count)), .string(digests),
                     ], to: BlogSpaces.settings, lease: Self.lease)
             ]
-            _ = try await server.run(Transaction([.init(.always, steps)]))
+            try await database.submit(BlogTransaction(steps))
         }
         return all
     }

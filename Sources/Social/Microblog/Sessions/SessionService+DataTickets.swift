@@ -20,7 +20,7 @@ extension SessionService {
                 lease: .milliseconds(Self.dataTicketMilliseconds)),
             .auditEntry("export data", who, account.name),
         ]
-        _ = try await server.run(Transaction([.init(.always, steps)]))
+        try await database.submit(BlogTransaction(steps))
         return ticket.text
     }
 

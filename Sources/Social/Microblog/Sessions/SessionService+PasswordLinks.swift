@@ -16,15 +16,16 @@ extension SessionService {
         try user.checkIsNot(name)
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         let code = Secret(prefix: "")
-        _ = try await database.act(
-            as: user, atLeast: .admin,
+        try await database.commit(
+BlogTransaction(
+for: user, atLeast: .admin,
             [
                 .takeIfAny(space: BlogSpaces.credentials, .init(Self.passwordLink(of: account.name))),
                 .write(
                     ["choose", code.digest.text, account.name.text, user.name.text].map { .string($0) },
                     to: BlogSpaces.credentials, lease: .milliseconds(Self.passwordLinkMilliseconds)),
                 .auditEntry("password link", user.name, account.name),
-            ])
+            ]))
         return code.text
     }
 
@@ -52,7 +53,7 @@ extension SessionService {
         let link = Transaction.Guard.take(
             space: BlogSpaces.credentials, .init(Self.passwordLink(digest: Secret.digest(code).text)))
         let old = Transaction.Step.take(space: BlogSpaces.credentials, .init(Self.credential(of: account.name)))
-        guard try await server.run(Transaction([.init(link, [old] + change)])).done != nil else { throw Self.usedLink }
+        guard try await database.submit(BlogTransaction(if: link, [old] + change)) != nil else { throw Self.usedLink }
         try await endSessions(of: account.name)
         return account
     }

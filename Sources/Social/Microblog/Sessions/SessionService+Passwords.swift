@@ -32,7 +32,7 @@ extension SessionService {
                 ? BlogError(.notAllowed, "This account is suspended. Ask an admin.")
                 : BlogError(.notAllowed, "This account is suspended. The reason: \(reason.sentence)")
         }
-        return PasswordProof(account: account, credential: Template(found.map { .literal($0) }))
+        return PasswordProof(account: account, credential: Template(exactly: found))
     }
 
     /// Asks for an admin's password before something that cannot be undone, and logs the action.
@@ -42,7 +42,7 @@ extension SessionService {
     package func confirm(_ what: String, about: String, by user: SignedInUser, password: String) async throws {
         let proof = try await checkPassword(password, of: user.name)
         do {
-            _ = try await database.act(as: user, atLeast: .admin, [proof.step, .auditEntry(what, user.name, about)])
+            try await database.commit(BlogTransaction(for: user, atLeast: .admin, [proof.step, .auditEntry(what, user.name, about)]))
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.wrongPassword }
     }
 
@@ -52,8 +52,8 @@ extension SessionService {
         let proof = try await checkPassword(old, of: user.name)
         let change = try await passwordChange(to: new, of: user.name, by: user.name)
         do {
-            _ = try await database.act(
-                as: user, atLeast: .user, [.take(space: BlogSpaces.credentials, .init(proof.credential))] + change)
+            try await database.commit(
+BlogTransaction(for: user, atLeast: .user, [.take(space: BlogSpaces.credentials, .init(proof.credential))] + change))
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.wrongPassword }
         return try await endSessions(of: user.name, but: user.session)
     }
@@ -80,7 +80,7 @@ extension SessionService {
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         let change = try await passwordChange(to: new, of: account.name, by: who)
         let old = Transaction.Guard.take(space: BlogSpaces.credentials, .init(Self.credential(of: account.name)))
-        guard try await server.run(Transaction([.init(old, change)])).done != nil else { throw BlogError.noAccount }
+        guard try await database.submit(BlogTransaction(if: old, change)) != nil else { throw BlogError.noAccount }
         return try await endSessions(of: account.name)
     }
 }

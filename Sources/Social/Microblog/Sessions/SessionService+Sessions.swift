@@ -79,14 +79,12 @@ extension SessionService {
             digest: secret.digest, name: account.name, kind: kind, application: String(application.prefix(200)),
             scopes: scopes, origin: origin)
         let same = Account.template(of: account, as: account.role)
-        let all: [Transaction.Step] =
-            [.read(space: BlogSpaces.accounts, .init(same))] + steps + [
-                .auditEntry("sign-in", account.name, kind.rawValue, record.application),
-                .write(record.fields, to: BlogSpaces.sessions, lease: record.lease),
-            ]
+        var transaction = BlogTransaction(if: guarded, [.read(space: BlogSpaces.accounts, .init(same))] + steps)
+        transaction.add(.auditEntry("sign-in", account.name, kind.rawValue, record.application))
+        let written = transaction.add(.write(record.fields, to: BlogSpaces.sessions, lease: record.lease))
         do {
-            guard let done = try await server.run(Transaction([.init(guarded, all)])).done else { throw Self.usedCode }
-            if case .written(let id, _)? = done.results.last { record.id = id }
+            guard let receipt = try await database.submit(transaction) else { throw Self.usedCode }
+            record.id = try receipt.id(of: written)
         } catch let failure as Failure where failure.code == .statementFailed {
             throw BlogError(.notAllowed, "This account has just been changed. Sign in again.")
         }
@@ -195,13 +193,14 @@ extension SessionService {
             grant.scopes.text,
             grant.challenge,
         ]
-        _ = try await database.act(
-            as: user, atLeast: .user,
+        try await database.commit(
+BlogTransaction(
+for: user, atLeast: .user,
             [
                 .write(
                     fields.map { .string($0) }, to: BlogSpaces.sessions,
                     lease: .milliseconds(BlogLimits.codeMilliseconds))
-            ])
+            ]))
         return code.text
     }
 

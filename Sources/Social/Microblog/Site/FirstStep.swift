@@ -18,11 +18,12 @@ extension SiteService {
 
     package func skip(_ step: FirstStep, by user: SignedInUser) async throws {
         let fields = [FirstStep.kind, .string(step.rawValue)]
-        _ = try await database.act(
-            as: user, atLeast: .admin,
+        try await database.commit(
+BlogTransaction(
+for: user, atLeast: .admin,
             [
-                .takeIfAny(space: BlogSpaces.settings, .init(Template(fields.map { .literal($0) }))),
+                .takeIfAny(space: BlogSpaces.settings, .init(exactly: fields)),
                 .write(fields, to: BlogSpaces.settings),
-            ])
+            ]))
     }
 }

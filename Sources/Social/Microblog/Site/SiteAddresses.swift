@@ -45,11 +45,12 @@ extension SiteService {
         guard index.isComplete, try await accounts.hasAccounts() else { return false }
         guard index.read({ $0.latestAddresses[name]?.address }) != address else { return true }
         let record = ServedAddress(server: name, address: address)
-        let known = Template(record.fields.map { .literal($0) })
+        let known = Template(exactly: record.fields)
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(known)), .write(record.fields, to: BlogSpaces.settings),
         ]
-        return try await database.act(if: .always, steps) != nil
+        try await database.commit(BlogTransaction(steps))
+        return true
     }
 }
 

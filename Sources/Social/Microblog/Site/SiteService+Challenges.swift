@@ -63,6 +63,6 @@ extension SiteService {
             .write(
                 [.string(token), .string(answer)], to: Self.challenges, lease: .milliseconds(Self.answerMilliseconds)),
         ]
-        _ = try await server.run(Transaction([.init(.always, steps)]))
+        try await database.submit(BlogTransaction(steps))
     }
 }

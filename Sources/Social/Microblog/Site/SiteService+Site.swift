@@ -11,11 +11,11 @@ extension SiteService {
 
     /// Changes the site's description at every server.
     package func setSite(_ site: Site, by user: SignedInUser) async throws {
-        _ = try await database.act(as: user, atLeast: .admin, try Self.change(to: site, by: user.name))
+        try await database.commit(BlogTransaction(for: user, atLeast: .admin, try Self.change(to: site, by: user.name)))
     }
 
     package func setSite(_ site: Site, byOperator name: AccountName) async throws {
-        _ = try await server.run(Transaction([.init(.always, try Self.change(to: site, by: name))]))
+        try await database.submit(BlogTransaction(try Self.change(to: site, by: name)))
     }
 
     private static func change(to site: Site, by name: AccountName) throws(BlogError) -> [Transaction.Step] {

@@ -97,7 +97,7 @@ extension SiteService {
         repeat {
             // Each transaction has a limited number of steps, and one of them checks the user's account.
             let count = min(steps.count, (Limits.steps - 1) / Self.stepsOfChange)
-            _ = try await database.act(as: user, atLeast: .admin, steps.prefix(count).flatMap { $0 })
+            try await database.commit(BlogTransaction(for: user, atLeast: .admin, steps.prefix(count).flatMap { $0 }))
             steps.removeFirst(count)
         } while !steps.isEmpty
         return topic
@@ -120,7 +120,7 @@ extension SiteService {
         case .restricted, .isPrivate: break
         }
         let steps = changes.flatMap { Self.steps(topic, $0, by: who) }
-        _ = try await database.act(if: .always, steps)
+        try await database.commit(BlogTransaction(steps))
     }
 
     /// Refuses to give rights to a name without an account, because whoever takes that name later would get them.
@@ -146,7 +146,7 @@ extension SiteService {
         var steps: [Transaction.Step] = []
         for spelling in Spelling.all(ofTopic: topic) {
             let fields = [kind, spelling, name?.text].compactMap { $0.map { Value.string($0) } }
-            steps.append(.takeIfAny(space: BlogSpaces.topics, .init(Template(fields.map { .literal($0) }))))
+            steps.append(.takeIfAny(space: BlogSpaces.topics, .init(exactly: fields)))
             if isSet { steps.append(.write(fields, to: BlogSpaces.topics)) }
         }
         let words = [kind, topic, name?.text].compactMap { $0 }.joined(separator: " ")

@@ -112,7 +112,7 @@ extension TimelineService {
             let marks = talks.filter(\.isUnread).map { talk in
                 steps(toMark: talk.id, by: user.name) { $0.readUpTo = talk.last }
             }
-            if !marks.isEmpty { try await database.act(as: user, onEach: marks) }
+            if !marks.isEmpty { try await database.commit(as: user, groups: marks) }
             guard talks.count == page.limit, let last = talks.last else { return }
             page.maxID = last.last
         }
@@ -132,7 +132,7 @@ extension TimelineService {
     }
 
     private func mark(_ id: UInt64, as user: SignedInUser, _ body: (inout ConversationMark) -> Void) async throws {
-        _ = try await database.act(as: user, steps(toMark: id, by: user.name, body))
+        try await database.commit(BlogTransaction(as: user, steps(toMark: id, by: user.name, body)))
     }
 
     private func steps(

@@ -31,7 +31,7 @@ struct FederatedMicroblog {
     func prepare() async throws {
         #expect(try await blog.site.remember(address: Self.address, of: "a"))
         let key: [Value] = [.string("federation key"), .bytes([1])]
-        _ = try await blog.database.act(if: .always, [.write(key, to: BlogSpaces.settings)])
+        try await blog.database.commit(BlogTransaction([.write(key, to: BlogSpaces.settings)]))
         _ = federation.state(in: Self.place)
     }
 

@@ -115,7 +115,7 @@ struct FederationRuleTests {
             // The server dies after the list was confirmed, and another one goes on.
             let id = try #require(found.id)
             let confirmed = RuleImport.confirmed(id)
-            _ = try await site.blog.database.act(if: .always, [.write(confirmed, to: FederationSpaces.rules)])
+            try await site.blog.database.commit(BlogTransaction([.write(confirmed, to: FederationSpaces.rules)]))
             try await eventually("the import is known") { !site.blog.index.read(\.federation.rules.imports).isEmpty }
             try? await federation.runMaintenance()
             try await eventually("all rules are there") { try await federation.storedRules().count == 1_003 }

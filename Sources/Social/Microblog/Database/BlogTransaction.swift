@@ -1,0 +1,120 @@
+import TupleSpace
+
+/// Builds a transaction of the microblog. Adding a step returns a reference to it, so that no caller counts steps.
+///
+///     var transaction = BlogTransaction(as: user)
+///     let written = transaction.add(.write(post.fields, to: post.space))
+///     transaction.federate(.post(post, written))
+///     let id = try await database.commit(transaction).id(of: written)
+///
+/// Never reorder the steps of a transaction that has an idempotency key. A retry can return the results that an earlier
+/// release stored, and results are read by position.
+struct BlogTransaction: Sendable {
+    /// Refers to the tuple that a step or the guard finds or writes.
+    struct StepReference: Equatable, Sendable {
+        fileprivate let number: Int
+
+        static let `guard` = StepReference(number: 0)
+
+        /// The tuple's id, as a field for later steps.
+        var id: Transaction.Field { .id(ofStep: number) }
+    }
+
+    /// The results of a committed transaction.
+    struct Receipt: Sendable {
+        /// The guard's result, followed by one result for each step.
+        let results: [Reply]
+        let position: Position
+
+        /// The id of the tuple that a step wrote.
+        /// - Throws: `conflict` if an idempotency key returned the results of another kind of transaction.
+        func id(of step: StepReference) throws(BlogError) -> TupleID {
+            guard results.indices.contains(step.number), case .written(let id, _) = results[step.number] else {
+                throw BlogDatabase.notKept
+            }
+            return id
+        }
+    }
+
+    /// The rights with which the transaction runs.
+    private(set) var credential = Credential.user(BlogSpaces.server)
+    /// The user who acts; nil for the server or an operator.
+    private(set) var user: AccountName?
+    let guarded: Transaction.Guard
+    private(set) var steps: [Transaction.Step]
+    /// Must be set if the steps change posts, relations or accounts: see `federate`.
+    private(set) var action: LocalAction?
+
+    /// A transaction of the server itself.
+    init(if guarded: Transaction.Guard = .always, _ steps: [Transaction.Step] = [], federating action: LocalAction? = nil) {
+        self.guarded = guarded
+        self.steps = steps
+        self.action = action
+    }
+
+    /// A transaction with the user's own rights. It runs only while the user is signed in.
+    /// - Parameter guarded: replaces the check of the session.
+    init(
+        as user: SignedInUser, authorizedBy guarded: Transaction.Guard? = nil, _ steps: [Transaction.Step] = [],
+        federating action: LocalAction? = nil
+    ) {
+        self.init(for: user, authorizedBy: guarded, steps, federating: action)
+        credential = .user(user.name.text)
+    }
+
+    /// A transaction with the server's rights, on behalf of a user. It runs only while the user is signed in.
+    /// - Parameter guarded: replaces the check of the session.
+    init(
+        for user: SignedInUser, authorizedBy guarded: Transaction.Guard? = nil, _ steps: [Transaction.Step] = [],
+        federating action: LocalAction? = nil
+    ) {
+        self.init(if: guarded ?? BlogDatabase.isSignedIn(user), steps, federating: action)
+        self.user = user.name
+    }
+
+    /// Like `init(for:)`, but a first step also checks that the account is still active and has the role.
+    /// - Throws: `notAllowed` if the user lacks the role already.
+    init(
+        for user: SignedInUser, atLeast role: Account.Role, authorizedBy guarded: Transaction.Guard? = nil,
+        _ steps: [Transaction.Step] = [], federating action: LocalAction? = nil
+    ) throws(BlogError) {
+        guard user.role >= role else { throw BlogError.needs(role) }
+        let account = Account.template(of: user.account, as: role > .user ? user.account.role : nil)
+        let check = Transaction.Step.read(space: BlogSpaces.accounts, .init(account))
+        self.init(for: user, authorizedBy: guarded, [check] + steps, federating: action)
+    }
+
+    /// A transaction for a user with the role, or for an operator.
+    init(by administrator: Administrator, atLeast role: Account.Role, _ steps: [Transaction.Step] = []) throws(BlogError) {
+        switch administrator {
+        case .user(let user): self = try BlogTransaction(for: user, atLeast: role, steps)
+        case .operator: self = BlogTransaction(steps)
+        }
+    }
+
+    @discardableResult
+    mutating func add(_ step: Transaction.Step) -> StepReference {
+        steps.append(step)
+        return StepReference(number: steps.count)
+    }
+
+    mutating func add(contentsOf more: [Transaction.Step]) { steps += more }
+
+    /// Replaces the oldest match, which keeps its id and lease. The transaction fails if there is no match.
+    @discardableResult
+    mutating func replace(_ template: Template, in space: String, with fields: [Value]) -> StepReference {
+        let found = add(.read(space: space, .init(template)))
+        add(.replace(found, with: fields))
+        return found
+    }
+
+    /// Names the public effect of the steps. If federation is on, the transaction also writes its outbox entries.
+    mutating func federate(_ action: LocalAction) { self.action = action }
+}
+
+extension Transaction.Step {
+    /// Replaces the tuple that an earlier `read` found.
+    static func replace(_ found: BlogTransaction.StepReference, with fields: [Value]) -> Transaction.Step {
+        .replace(step: found.number, .init(fields))
+    }
+}
