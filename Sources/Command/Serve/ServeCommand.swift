@@ -179,6 +179,7 @@ struct ServeCommand: AsyncParsableCommand {
             log.warn($0)
         }
         plan.gateway.isDemo = demo
+        plan.gateway.microblog.log = { [log = plan.log] in log.warn($0) }
         if let passwordRounds { plan.gateway.microblog.passwordRounds = passwordRounds }
         if let featureLevel { plan.configuration.settings.raft.supportedFeatureLevel = featureLevel }
         try await ServerProcess(plan, endsWithInput: endsWithInput).run()

@@ -30,6 +30,7 @@ package final class Microblog: Sendable {
     /// The cluster's clock. Use it for every time of day, never this machine's clock.
     package var clock: ClusterClock { database.clock }
     package var index: BlogIndex { database.index }
+    package var log: FailureLog { database.log }
 
     package struct Settings: Sendable {
         /// log2 of scrypt's N: 17 takes 128 MiB and some tenths of a second. Lower only for tests.
@@ -54,21 +55,24 @@ package final class Microblog: Sendable {
         #else
         package var sendsRequests = false
         #endif
+        /// Receives warnings for operators: see `FailureLog`.
+        package var log: @Sendable (String) -> Void = { _ in }
 
         package init() {}
     }
 
     package init(store: any SharedTupleStore, settings: Settings = Settings()) {
         let directory = settings.directory ?? NSTemporaryDirectory()
+        let log = FailureLog(settings.log)
         let database = BlogDatabase(
             store: store, index: BlogIndex(blobs: settings.blobs, clock: store.clock),
-            sendsRequests: settings.sendsRequests)
+            sendsRequests: settings.sendsRequests, log: log)
         let pictures = PictureService(
             database: database, blobs: settings.blobs, processor: settings.pictures,
             uploads: UploadSpace(directory: directory), looseImageMilliseconds: settings.looseImageMilliseconds)
         let sessions = SessionService(
             database: database, passwords: PasswordHasher(cost: .init(rounds: settings.passwordRounds)))
-        let timelines = TimelineService(database: database, words: SearchIndex(directory: settings.directory))
+        let timelines = TimelineService(database: database, words: SearchIndex(directory: settings.directory, log: log))
         let posts = PostService(
             database: database, pictures: pictures, timelines: timelines, undoMilliseconds: settings.undoMilliseconds)
         let accounts = AccountService(

@@ -5,6 +5,7 @@ import TupleSpace
 @Suite("Building transactions")
 struct BlogTransactionTests {
     private static let space = BlogSpaces.settings
+    private static let digest = [UInt8](repeating: 1, count: 32)
 
     @Test("A reference leads to its step, whichever checks come before it", arguments: [false, true])
     func references(checksAccount: Bool) async throws {
@@ -54,8 +55,8 @@ struct BlogTransactionTests {
             let steps = (isPlain ? [] : checks) + [.write(post.fields, to: post.space)]
             let first = try await test.raw(isPlain ? "bob" : BlogSpaces.server).run(
                 Transaction([.init(BlogDatabase.isSignedIn(bob), steps)]),
-                key: IdempotencyKey(key: isPlain ? "k" : "bob/k", digest: [1]))
-            let id = try await blog.posts.post(draft, as: bob, key: IdempotencyKey(key: "k", digest: [1]))
+                key: IdempotencyKey(key: isPlain ? "k" : "bob/k", digest: Self.digest))
+            let id = try await blog.posts.post(draft, as: bob, key: IdempotencyKey(key: "k", digest: Self.digest))
 
             let stored = try await blog.database.readAll(Template(exactly: post.fields), from: post.space)
             #expect(first.done != nil)

@@ -92,11 +92,14 @@ extension AccountService {
                 // Somebody may have followed the account just when it was deleted.
                 state.accounts.deleted.values.filter { !finished.contains($0.id) || state.isWanted($0.name) }
             }
-            for account in waiting where (try? await finishDeletion(of: account)) != nil {
-                finished.insert(account.id)
+            for account in waiting {
+                await log.attempt(to: "finish the deletion of an account") {
+                    try await finishDeletion(of: account)
+                    finished.insert(account.id)
+                }
             }
             // No change reports that an account was deleted. Its data must be gone within a minute, and nobody sees it until then.
-            try? await Task.sleep(for: .seconds(30))
+            await Task.pause(for: .seconds(30))
         }
     }
 

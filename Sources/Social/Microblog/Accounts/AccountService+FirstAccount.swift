@@ -37,10 +37,12 @@ extension AccountService {
                     .write([.string("sign-up"), .string(SignUpRule.invitation.rawValue)], to: BlogSpaces.settings),
                 ]
             let founder = try await create(name, password, .admin, by: name, steps)
-            try? await forgetSetupSecrets()
+            await log.attempt(to: "delete the setup secrets") { try await forgetSetupSecrets() }
             return founder
         } catch {
-            _ = try? await server.takeAll(Self.turn, from: BlogSpaces.settings, page: Page(limit: 10))
+            await log.attempt(to: "end a failed setup") {
+                try await server.takeAll(Self.turn, from: BlogSpaces.settings, page: Page(limit: 10))
+            }
             throw error
         }
     }

@@ -24,16 +24,19 @@ extension AccountService {
     /// Replaces the policies of an earlier program as soon as all servers can read today's. Ends when that is done.
     func renewPolicies() async {
         while !Task.isCancelled {
-            // If an earlier program made the first account, it did not delete the setup secrets, which only newer servers know.
-            if (try? await hasAccounts()) == true, (try? await forgetSetupSecrets()) != nil,
-                (try? await dropHeldByStrangers()) != nil,
-                (try? await database.closeLimited()) != nil, (try? await renewFormerPolicies()) != nil,
-                (try? await database.openLimited()) != nil
-            {
-                return
+            let isDone = await log.attempt(to: "upgrade the policies") { () -> Bool in
+                guard try await hasAccounts() else { return false }
+                // If an earlier program made the first account, it did not delete the setup secrets, which only newer servers know.
+                try await forgetSetupSecrets()
+                try await dropHeldByStrangers()
+                try await database.closeLimited()
+                try await renewFormerPolicies()
+                try await database.openLimited()
+                return true
             }
+            if isDone == true { return }
             // This server gets no event when another one makes the first account, or when the last old program is gone.
-            try? await Task.sleep(for: .seconds(5))
+            await Task.pause(for: .seconds(5))
         }
     }
 

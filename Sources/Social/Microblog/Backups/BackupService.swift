@@ -59,7 +59,7 @@ package final class BackupService: BlogService {
 
     /// Copies the latest state beside the backups, so that a restore on another machine finds it.
     func copyLatestState() async {
-        // A server that stops cannot read it any more.
+        // A server that stops cannot read it any more, and uses the last one that it read. `look` logs other errors.
         if let last = try? await site.lastBackup() { state.withLock { $0.lastBackup = last } }
         let (isFirst, last) = state.withLock { state in
             guard state.copies < Self.copiesAtOnce else { return (false, nil as Backup?) }
@@ -69,7 +69,9 @@ package final class BackupService: BlogService {
         guard let store, isFirst else { return }
         let copy = Task { [self] in
             defer { state.withLock { $0.copies -= 1 } }
-            try await store.copyLatestState(beside: last)
+            await log.attempt(to: "copy the latest state to the backups") {
+                try await store.copyLatestState(beside: last)
+            }
         }
         // A server that stops calls this from a cancelled task, and must still wait for the copy.
         _ = await Task { [timeout] in await copy.result(within: timeout) }.value
@@ -119,6 +121,7 @@ for: user, atLeast: .admin,
     package func begin(by user: SignedInUser) async throws {
         try await database.commit(BlogTransaction(for: user, atLeast: .admin, [.auditEntry("backup", user.name, "")]))
         let store = try enter()
+        // `make` logs its own error, and stores it for the admin page.
         Task { try? await make(in: store) }
     }
 
@@ -157,7 +160,7 @@ for: user, atLeast: .admin,
             return report
         } catch {
             store.warn("the backup to \(store.place) failed: \(error)")
-            try? await site.remember(BackupProblem(text: "\(error)"))
+            await log.attempt(to: "store why a backup failed") { try await site.remember(BackupProblem(text: "\(error)")) }
             throw error
         }
     }
@@ -179,13 +182,13 @@ for: user, atLeast: .admin,
         repeat {
             await watch?.check(within: timeout)
             if index.isComplete, let now = clock.certainNow { await replaceLostBackup(now) }
-        } while (try? await Task.sleep(for: pause)) != nil
+        } while await Task.pause(for: pause)
     }
 
     /// Runs the body every minute until the task is cancelled, because only the clock tells when it is time.
     private func everyMinute(after first: Duration, _ body: @Sendable (_ now: UInt64) async -> Void) async {
         var pause = first
-        while (try? await Task.sleep(for: pause)) != nil {
+        while await Task.pause(for: pause) {
             pause = .seconds(60)
             // Without the clocks of a majority, the time may be wrong.
             if index.isComplete, let now = clock.certainNow { await body(now) }
@@ -197,22 +200,24 @@ for: user, atLeast: .admin,
     func look(_ now: UInt64) async {
         guard store != nil else { return }
         await copyLatestState()
-        // If too few servers answer, the next look comes a minute later.
-        guard let (plan, last, lost) = try? await (plan(), site.lastBackup(), site.lostBackup()), plan.isNightly,
-            isDue(last ?? lost, now)
-        else { return }
-        if (try? await makeForCluster(after: last ?? lost, at: now)) == true { watch?.noteNightlyBackup() }
+        // After an error, the next look comes a minute later.
+        await log.attempt(to: "start the nightly backup") {
+            let (plan, last, lost) = try await (self.plan(), site.lastBackup(), site.lostBackup())
+            guard plan.isNightly, isDue(last ?? lost, now) else { return }
+            if try await makeForCluster(after: last ?? lost, at: now) { watch?.noteNightlyBackup() }
+        }
     }
 
     /// Makes a new backup if the last one is gone.
     /// - now: milliseconds since 1970.
     func replaceLostBackup(_ now: UInt64) async {
-        guard let watch, let lost = try? await site.lostBackup(), watch.isTurn(toReplace: lost, at: now),
-            let plan = try? await plan(),
+        guard let watch else { return }
+        await log.attempt(to: "replace a lost backup") {
+            guard let lost = try await site.lostBackup(), watch.isTurn(toReplace: lost, at: now) else { return }
             // Operators who save backups by hand may move them away. Servers make none then, unless they should every night.
-            plan.isNightly || lost.keeper?.place != nil
-        else { return }
-        if (try? await makeForCluster(after: lost, at: now)) == true { watch.noteReplacement(at: now) }
+            guard try await plan().isNightly || lost.keeper?.place != nil else { return }
+            if try await makeForCluster(after: lost, at: now) { watch.noteReplacement(at: now) }
+        }
     }
 
     /// Makes a backup, unless another server is making one, or this one has just failed to.
@@ -226,12 +231,12 @@ for: user, atLeast: .admin,
         defer { renewal.cancel() }
         var pause: UInt64?
         do { _ = try await make(in: try enter(), after: last) } catch {
-            // A cluster that is busy or has no leader recovers sooner than a disk.
+            // `make` has logged the error. A cluster that is busy or has no leader recovers sooner than a disk.
             pause = error is Failure ? Self.clusterRetryMilliseconds : Self.retryMilliseconds
         }
         let retry = pause.map { now + $0 } ?? 0
         state.withLock { $0.retriesAt = retry }
-        try? await BackOff.whileBusy { try await claim.release() }
+        await log.attempt(to: "release a claim") { try await BackOff.whileBusy { try await claim.release() } }
         return pause == nil
     }
 
@@ -240,7 +245,7 @@ for: user, atLeast: .admin,
     func renewClaim(_ now: UInt64) async {
         guard mayEnd(now) else { return }
         // If too few servers answer, the next attempt comes a minute later.
-        _ = try? await claim.renew(for: Self.lease)
+        await log.attempt(to: "renew a claim") { try await claim.renew(for: Self.lease) }
     }
 
     /// Whether a backup is in progress and does not seem to hang.
@@ -261,7 +266,8 @@ for: user, atLeast: .admin,
         // The backup in progress may be a good one.
         guard let store, now >= state.withLock({ $0.warnsAt }), !mayEnd(now) else { return }
         // If too few servers answer, the next look comes a minute later.
-        guard let (plan, last) = try? await (plan(), site.lastBackup()) else { return }
+        let known = await log.attempt(to: "check the age of the last backup") { try await (self.plan(), site.lastBackup()) }
+        guard let (plan, last) = known else { return }
         let age = BackupAge(last, plan, now: now)
         // A new site needs no backup in its first week.
         let first = index.read { $0.accounts.values.map(\.id).min() }.map(clock.time) ?? now
@@ -304,7 +310,7 @@ for: user, atLeast: .admin,
                 try await store.restore(name)
                 state.withLock { $0.restore = .restarting }
                 // Until then, the page can still tell people to wait.
-                try? await Task.sleep(for: Self.restartDelay)
+                await Task.pause(for: Self.restartDelay)
                 store.restart()
             } catch {
                 store.warn("the backup \(name) could not be restored: \(error)")

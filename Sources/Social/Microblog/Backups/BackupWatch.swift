@@ -35,7 +35,7 @@ final class BackupWatch: Sendable {
         guard isFirst else { return }
         let search = Task { [self] in
             defer { state.withLock { $0.isLooking = false } }
-            try await correctRecord()
+            await site.log.attempt(to: "check the last backup") { try await correctRecord() }
         }
         _ = await search.result(within: timeout)
     }

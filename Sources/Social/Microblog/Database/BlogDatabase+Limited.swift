@@ -34,6 +34,11 @@ extension BlogDatabase {
         limitedIsOpen.set()
     }
 
+    /// Like `openLimited`, for callers that can do without the space.
+    func canUseLimited() async -> Bool {
+        await log.attempt(to: "open the space for limited posts") { try await openLimited() } != nil
+    }
+
     /// Deletes what anybody could write before the space had its policy. The first server writes a mark, and all real posts are newer than that.
     private func clearLimited() async throws {
         let steps: [Transaction.Step] = [

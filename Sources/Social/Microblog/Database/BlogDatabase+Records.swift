@@ -32,7 +32,9 @@ BlogTransaction(as: user, [.takeIfAny(space: record.kind.space, .init(record.tem
 BlogTransaction(
 as: user, [.absent(space: record.kind.space, .init(record.template)), record.written],
                 federating: .nothing))
-        } catch let failure as Failure where failure.code == .statementFailed {}
+        } catch let failure as Failure where failure.code == .statementFailed {
+            // The record exists already.
+        }
     }
 
     /// - Parameters:

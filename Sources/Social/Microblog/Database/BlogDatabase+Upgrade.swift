@@ -8,8 +8,10 @@ extension BlogDatabase {
             // The first releases do not know this command, so the cluster refuses it beside them. There are no tuples before this id to drop.
             _ = try await admin.dropHeld(in: BlogSpaces.own, before: TupleID(0))
         } catch {
+            if error.code == .unsupported { return false }
+            log.record(error, failingTo: "check the versions of the servers")
             // Without a leader, nobody can tell. Upgrades are rare.
-            return error.code != .unsupported
+            return true
         }
         knowsUpgrade.set()
         return true

@@ -12,13 +12,15 @@ package final class BlogDatabase: Sendable {
     package let index: BlogIndex
     /// See `Microblog.Settings.sendsRequests`.
     package let sendsRequests: Bool
+    let log: FailureLog
     let limitedIsOpen = Latch()
     /// See `isUpgraded()`.
     let knowsUpgrade = Latch()
 
-    init(store: any SharedTupleStore, index: BlogIndex, sendsRequests: Bool) {
+    init(store: any SharedTupleStore, index: BlogIndex, sendsRequests: Bool, log: FailureLog) {
         (self.store, self.index) = (store, index)
         self.sendsRequests = sendsRequests
+        self.log = log
         clock = store.clock
     }
 

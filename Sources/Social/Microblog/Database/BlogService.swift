@@ -8,6 +8,7 @@ protocol BlogService: Sendable {
 extension BlogService {
     var index: BlogIndex { database.index }
     var clock: ClusterClock { database.clock }
+    var log: FailureLog { database.log }
     var server: any TupleStore { database.server }
     var admin: any TupleStore { database.admin }
 }

@@ -56,8 +56,8 @@ package struct Claim: Sendable {
     ) async -> Result where Time.Duration == Duration {
         let renewal = Task {
             // If one attempt fails, there is time for another.
-            while (try? await clock.sleep(for: lease / 3)) != nil, !Task.isCancelled {
-                _ = try? await renew(for: lease)
+            while await Task.pause(for: lease / 3, clock: clock), !Task.isCancelled {
+                await database.log.attempt(to: "renew a claim") { try await renew(for: lease) }
             }
         }
         defer { renewal.cancel() }
@@ -117,15 +117,15 @@ package struct Claim: Sendable {
     ///   - turn: the time between the looks of two servers, and between two looks of one server. It grows while this server's attempts fail.
     ///   - patience: how long to go on after another server last had the claim. It must be shorter than the time for which finished work is
     ///     remembered. Otherwise the work could be done twice.
-    ///   - failed: called if this server cannot find out the state. It tries again at its next turn.
+    ///   - failed: called if this server cannot find out the state; nil to log the error. It tries again at its next turn.
     ///   - work: has to take the claim itself. It returns false if a server may still have to do the work.
     package func whenFree<Time: Clock>(
         after servers: Int, every turn: Duration, within timeout: Duration, by clock: Time = ContinuousClock(),
-        failed: (Failure) -> Void = { _ in }, _ work: () async -> Bool
+        failed: ((Failure) -> Void)? = nil, _ work: () async -> Bool
     ) async where Time.Duration == Duration {
         var end = clock.now.advanced(by: timeout)
         var (rest, failures) = (turn * servers, 0)
-        while (try? await clock.sleep(for: rest)) != nil, clock.now < end {
+        while await Task.pause(for: rest, clock: clock), clock.now < end {
             do throws(Failure) {
                 switch try await state() {
                 case .done: return
@@ -135,7 +135,7 @@ package struct Claim: Sendable {
                     failures += 1
                 }
             } catch {
-                failed(error)
+                if let failed { failed(error) } else { database.log.record(error, failingTo: "read a claim") }
                 failures += 1
             }
             // Thousands of notifications may wait here, and each attempt is a write.

@@ -74,7 +74,7 @@ package struct Blocklist: Sendable {
 
         /// The columns of a header, or none if the line is no header.
         private static func columns(_ line: Substring, _ separator: UInt8) -> [Column: Int] {
-            // The words in a header may also be in a comment about a server.
+            // The words in a header may also be in a comment about a server. A line that cannot be parsed is no header.
             guard let fields = try? SeparatedText.rows(line, separator: separator).first?.fields,
                 !fields.contains(where: { (try? ServerName.read($0)) != nil })
             else { return [:] }
@@ -106,6 +106,7 @@ package struct Blocklist: Sendable {
     /// The entries of a list as GoToSocial exports it, and as Mastodon servers publish it at `/api/v1/instance/domain_blocks`; nil for other text.
     private static func entries(inJSON text: String) -> [JSON]? {
         guard text.first(where: { !$0.isWhitespace }) == "[" else { return nil }
+        // Text that is no JSON is read line by line, which reports each bad line.
         return (try? JSONParser.parse(Array(text.utf8)))?.elements
     }
 
@@ -134,6 +135,7 @@ package struct Blocklist: Sendable {
         let separator =
             line.utf8.prefix { $0 != UInt8(ascii: "#") }.first { ",;\t".utf8.contains($0) }
             ?? UInt8(ascii: " ")
+        // The admin sees the line among the skipped ones.
         guard let row = try? SeparatedText.rows(line, separator: separator) else {
             return leftOut.add("No name of a server", String(line.prefix(40)))
         }
@@ -142,6 +144,7 @@ package struct Blocklist: Sendable {
         // Some lists have all servers in one line. But a link or an account after a server is the reason for its rule.
         let names = fields.filter { !$0.isEmpty }
         let hasReason = names.dropFirst().contains { $0.contains("/") || $0.contains("@") }
+        // Parsing only tests whether each field is a host name.
         if names.count > 1, !hasReason, names.allSatisfy({ (try? ServerName.read($0)) != nil }) {
             for name in names { add(name, nil, RuleChange(), usual: kind) }
             return
@@ -186,6 +189,7 @@ package struct Blocklist: Sendable {
         }
         do throws(ServerName.Problem) {
             let host = try ServerName.read(name)
+            // A rule counts even if its comment is unusable.
             change.comment = change.comment.flatMap { try? RuleChange.plain(comment: $0, isCut: true) }
             rows.append(Row(host: host, change: change))
         } catch {

@@ -28,7 +28,9 @@ extension BlogDatabase {
         var loose: [BlogIndex.State.PlaceElsewhere] = []
         for post in posts {
             let bookmark = Template([.literal(.string("bookmark")), .any, .literal(.id(post.id))])
-            let found = try? await server.read(bookmark, from: BlogSpaces.own, timeout: .none, consistency: .local)
+            let found = await log.attempt(to: "keep a remote post") {
+                try await server.read(bookmark, from: BlogSpaces.own, timeout: .none, consistency: .local)
+            }
             // A shorter lease would replace the longer one.
             if let found, found.tuple == nil { loose.append(post) }
         }
@@ -39,16 +41,18 @@ extension BlogDatabase {
         guard !posts.isEmpty else { return }
         var tuples = posts.map { (id: TupleID($0.tuple), space: BlogSpaces.limited, lease: lease) }
         for post in posts {
-            let facts = (try? await facts(about: post.id)) ?? []
+            let facts = await log.attempt(to: "keep a remote post") { try await self.facts(about: post.id) } ?? []
             tuples += facts.prefix(Self.keptFacts).map { ($0.stored.id, $0.space, lease + FederationLimits.day) }
         }
         // The cluster handles concurrent requests in one batch.
         await withTaskGroup(of: Void.self) { group in
             for (id, space, lease) in tuples {
-                group.addTask { [server] in
+                group.addTask { [server, log] in
                     // Without the renewal, a post that somebody answered or bookmarked would expire after two weeks.
-                    _ = try? await BackOff.whileBusy(for: Self.busyTime) {
-                        try await server.renew(id, in: space, lease: .milliseconds(lease))
+                    await log.attempt(to: "keep a remote post") {
+                        try await BackOff.whileBusy(for: Self.busyTime) {
+                            _ = try await server.renew(id, in: space, lease: .milliseconds(lease))
+                        }
                     }
                 }
             }

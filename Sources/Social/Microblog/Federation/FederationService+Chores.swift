@@ -17,15 +17,16 @@ extension FederationService {
                 try await runMaintenance()
                 pauses.reset()
             } catch {
-                // The cluster does not announce the end of an overload, so wait longer each time. The sleep throws only if the task is cancelled.
-                try? await Task.sleep(for: pauses.next())
+                log.record(error, failingTo: "run the maintenance of federation")
+                // The cluster does not announce the end of an overload, so wait longer each time.
+                await Task.pause(for: pauses.next())
             }
-            if ContinuousClock.now >= nextTidying, (try? await tidy(at: clock.now)) != nil {
+            if ContinuousClock.now >= nextTidying, await log.attempt(to: "prune remote data", { try await tidy(at: clock.now) }) != nil {
                 nextTidying = .now + .seconds(600)
             }
             // Nothing announces these chores. To look for them costs no message to another server.
             let isBusy = setting.state == .on || index.read { !$0.federation.followers.isEmpty }
-            try? await Task.sleep(for: .seconds(isBusy ? 1 : 10))
+            await Task.pause(for: .seconds(isBusy ? 1 : 10))
         }
     }
 
@@ -38,9 +39,11 @@ extension FederationService {
                     matching: FederationSetting.template, in: BlogSpaces.settings, after: start)
                 for try await batch in events where batch.events.contains(where: \.kind.makesVisible) { break }
             }
-        } catch {}
+        } catch {
+            log.record(error, failingTo: "watch the federation setting")
+        }
         // The index may still be loading, or learn of the setting a moment later. Without a cluster, each attempt fails at once.
-        try? await Task.sleep(for: .seconds(1))
+        await Task.pause(for: .seconds(1))
     }
 
     func runMaintenance() async throws {

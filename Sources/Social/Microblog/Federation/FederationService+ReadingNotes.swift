@@ -46,6 +46,7 @@ extension FederationService {
         limited.remote = remote
         limited.details.warning = RemoteText.cut(PostRules.plain(title: note.warning), toBytes: 500)
         limited.details.isSensitive = note.isSensitive
+        // The post is stored without an invalid language code.
         if let language = note.language, (try? PostDetails.check(language: language)) != nil {
             limited.details.language = language
         }

@@ -13,17 +13,20 @@ extension FederationService {
 
     /// Notes that another server has sent us something. This writes only if the server was silent.
     package func hear(from host: String) async {
-        let found = try? await server.read(
-            HostRecord.template(of: host), from: FederationSpaces.hosts, timeout: .none, consistency: .local)
-        guard let record = found?.tuple.flatMap({ HostRecord($0.tuple.fields) }), record.failures > 0 else { return }
-        let heard = HeardRecord(host: host).fields
-        // If it is there already, the sender will see it.
-        _ = try? await database.commit(
-BlogTransaction(
-[
-                .absent(space: FederationSpaces.hosts, .init(exactly: heard)),
-                .write(heard, to: FederationSpaces.hosts, lease: .milliseconds(FederationLimits.day)),
-            ]))
+        await log.attempt(to: "record that an instance is reachable again") {
+            let found = try await server.read(
+                HostRecord.template(of: host), from: FederationSpaces.hosts, timeout: .none, consistency: .local)
+            guard let record = found.tuple.flatMap({ HostRecord($0.tuple.fields) }), record.failures > 0 else { return }
+            let heard = HeardRecord(host: host).fields
+            var transaction = BlogTransaction()
+            transaction.add(.absent(space: FederationSpaces.hosts, .init(exactly: heard)))
+            transaction.add(.write(heard, to: FederationSpaces.hosts, lease: .milliseconds(FederationLimits.day)))
+            do {
+                try await database.commit(transaction)
+            } catch let failure as Failure where failure.code == .statementFailed {
+                // The record is there already, and the sender will see it.
+            }
+        }
     }
 
     /// How often an act is tried if other servers change the same data at the same time.
@@ -33,22 +36,25 @@ BlogTransaction(
     package func apply(_ act: VerifiedActivity) async -> Outcome {
         // An index that is being built may lack the post that is answered, edited or deleted.
         guard index.isCurrent else { return .later }
-        if !act.deed.needsNoRoom, (try? await hasRoom()) != true { return .later }
-        for _ in 0..<Self.tries {
+        let applied: Void? = await log.attempt(to: "apply an incoming activity") { try await applyOrThrow(act) }
+        return applied == nil ? .later : .done
+    }
+
+    private func applyOrThrow(_ act: VerifiedActivity) async throws {
+        if !act.deed.needsNoRoom, try await !hasRoom() {
+            throw Failure(.limitReached, "the memory for remote data is full")
+        }
+        if case .deleteAccount = act.deed { return try await forget(act.person.id) }
+        for attempt in 1...Self.tries {
             do {
-                if case .deleteAccount = act.deed {
-                    try await forget(act.person.id)
-                    return .done
-                }
-                guard let transaction = try await transaction(for: act) else { return .done }
-                try await run(transaction)
-                return .done
+                if let transaction = try await transaction(for: act) { try await run(transaction) }
+                return
             } catch let failure as Failure where failure.code == .statementFailed {
                 // Either the act was applied before, or the data has changed since this server read it.
-                if (try? await isKnown(act.digest)) == true { return .done }
-            } catch { return .later }
+                if try await isKnown(act.digest) { return }
+                if attempt == Self.tries { throw failure }
+            }
         }
-        return .later
     }
 
     private func isKnown(_ digest: [UInt8]) async throws(Failure) -> Bool {

@@ -37,8 +37,8 @@ extension FederationService {
         let newest = stored.last?.id ?? TupleID(0)
         let listening = Task {
             await withTaskGroup(of: Void.self) { group in
-                group.addTask { try? await tell(ofActsAfter: newest, from: start, continuation) }
-                group.addTask { try? await tell(ofHostsHeardFrom: start, continuation) }
+                group.addTask { await log.attempt(to: "follow the outbox") { try await tell(ofActsAfter: newest, from: start, continuation) } }
+                group.addTask { await log.attempt(to: "follow the unreachable instances") { try await tell(ofHostsHeardFrom: start, continuation) } }
                 await group.next()
                 group.cancelAll()
             }
@@ -147,8 +147,9 @@ extension FederationService {
                     try await group.next()
                 }
             } catch {
+                log.record(error, failingTo: "look for deliveries")
                 // Without a cluster, each attempt fails at once.
-                try? await Task.sleep(for: .seconds(1))
+                await Task.pause(for: .seconds(1))
             }
         }
     }

@@ -176,6 +176,7 @@ struct IndexLoader {
             }
         }
         var reader = ByteReader(encoded)
+        // The caller passes other tuples to the general decoder.
         guard let entries = try? Value(from: &reader).entries else { return false }
         let (new, author) = (PostDetails(entries), state.people[Int(person(name))].name)
         state.change(.details(by: author, post: post, new), id, isPresent: true)

@@ -105,10 +105,13 @@ BlogTransaction(
     /// Brings copies and reports together until the task is cancelled, because any server may crash between the two.
     func tidyReports(every pause: Duration = .seconds(3_600)) async {
         while !Task.isCancelled {
-            let isDone = index.isComplete ? (try? await tidyReports(at: clock.now)) != nil : false
+            var isDone = false
+            if index.isComplete {
+                isDone = await log.attempt(to: "prune the copies of reported posts") { try await tidyReports(at: clock.now) } != nil
+            }
             // A copy that no report needs only takes room, so once an hour is enough. A server that has just started tries again soon, because it may
             // still wait for its index or for a leader.
-            try? await Task.sleep(for: isDone ? pause : min(pause, .seconds(5)))
+            await Task.pause(for: isDone ? pause : min(pause, .seconds(5)))
         }
     }
 

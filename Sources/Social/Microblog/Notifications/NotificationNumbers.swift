@@ -212,7 +212,8 @@ extension NotificationService {
         }
         for _ in 0..<3 where !found.new.isEmpty {
             // Without a majority of the servers, nothing can be stored. The next server that can will most likely store the same numbers.
-            guard (try? await store(found.new, of: name)) != nil else { break }
+            let new = found.new
+            guard await log.attempt(to: "number notifications", { try await store(new, of: name) }) != nil else { break }
             found = numbers()
         }
         return found.all

@@ -11,7 +11,8 @@ extension NotificationService {
         // If the user was mentioned by an edit, the notification has the edit's id.
         let mention = notification.kind == .mention ? notification.post : nil
         let id = mention.flatMap { post in index.read { $0.mention(of: name, in: post) } } ?? notification.id
-        guard let notice = try? await notice(id, for: name) else { return [] }
+        let found = await log.attempt(to: "read a new notification") { try await self.notice(id, for: name) }
+        guard let notice = found ?? nil else { return [] }
         return [(name, notice)]
     }
 

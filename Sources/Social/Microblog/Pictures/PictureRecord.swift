@@ -73,6 +73,7 @@ extension PictureRecord.Files {
         (self.full, byteCount) = (full, count)
         small = entries["small"]?.entries.flatMap(PictureRecord.Small.init)
         blurhash = entries["blurhash"]?.text
+        // A picture with an invalid focus is shown centred.
         focus = entries["focus"]?.text.flatMap { try? PictureFocus($0) }
         isAnimated = entries["animated"] == .bool(true)
     }

@@ -73,9 +73,11 @@ extension PictureService {
         do { return try await write() } catch {
             // If the outcome is unknown, the post may exist and needs its pictures.
             if (error as? Failure)?.code != .outcomeUnknown {
-                try? await show([], insteadOf: onlyShown(by: TupleID(0), images, of: user.name), by: user.name)
+                await log.attempt(to: "let unused pictures expire") {
+                    try await show([], insteadOf: onlyShown(by: TupleID(0), images, of: user.name), by: user.name)
+                }
             }
-            // The transaction may have failed because a picture was deleted.
+            // The transaction may have failed because a picture was deleted. If that cannot be checked, the caller gets the first error.
             guard (error as? Failure)?.code ?? .statementFailed == .statementFailed,
                 let removed = try? await removedPicture(among: images, by: user.name)
             else { throw error }

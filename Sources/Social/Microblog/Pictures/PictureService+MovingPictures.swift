@@ -13,14 +13,14 @@ extension PictureService {
             // Choose at random, so that two servers seldom take the same picture.
             guard let id = index.read({ $0.media.inTuples.randomElement() }), await blobs.isOpen() else {
                 // While a server of 0.1.0 is left, it may write more of them, and nothing can move.
-                try? await Task.sleep(for: .seconds(2))
+                await Task.pause(for: .seconds(2))
                 continue
             }
             let began = ContinuousClock.now
-            let isMoved = (try? await move(TupleID(id))) != nil
+            let isMoved = await log.attempt(to: "move a picture to the blob store") { try await move(TupleID(id)) } != nil
             // Leave most of the time to users' requests.
             let taken = ContinuousClock.now - began
-            try? await Task.sleep(for: isMoved ? max(.milliseconds(200), taken * 4) : .seconds(5))
+            await Task.pause(for: isMoved ? max(.milliseconds(200), taken * 4) : .seconds(5))
         }
     }
 
@@ -36,7 +36,9 @@ extension PictureService {
             made = try await turns.run {
                 try await processor.process(uploads.file(of: bytes), PictureRequest(.post, keepsFile: true))
             }
-        } catch let error as PictureError where error.isFinal {}
+        } catch let error as PictureError where error.isFinal {
+            // The picture can never be read, so it moves without a small version.
+        }
         record.files = try await files(of: bytes, made)
         // Version 0.1.0 measured photos before their rotation.
         if let full = made?.full { (record.width, record.height) = (full.width, full.height) }

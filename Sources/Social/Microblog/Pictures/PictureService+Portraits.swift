@@ -16,7 +16,7 @@ extension PictureService {
         while !Task.isCancelled {
             let isReady = await blobs.isOpen() && index.isComplete
             if isReady { await shapePortraits(except: &done) }
-            try? await Task.sleep(for: isReady ? pause : min(pause, .seconds(10)))
+            await Task.pause(for: isReady ? pause : min(pause, .seconds(10)))
         }
     }
 
@@ -24,10 +24,10 @@ extension PictureService {
     func shapePortraits(except done: inout Set<UInt64>) async {
         let large = index.read { $0.largePortraits() }.filter { !done.contains($0.id) }
         let claim = claim
-        guard !large.isEmpty, (try? await claim.take(for: Self.lease)) == true else { return }
+        guard !large.isEmpty, await log.attempt(to: "take a claim", { try await claim.take(for: Self.lease) }) == true else { return }
         let new = await claim.extended(by: Self.lease) { await shape(large) }
         done.formUnion(new)
-        try? await claim.release()
+        await log.attempt(to: "release a claim") { try await claim.release() }
     }
 
     /// - Returns: the pictures that need no further attempt.
@@ -40,10 +40,12 @@ extension PictureService {
                 done.insert(id)
             } catch let error as PictureError where error.isFinal {
                 done.insert(id)
-            } catch {}
+            } catch {
+                log.record(error, failingTo: "resize an avatar or header")
+            }
             // Leave most of the time to users' requests.
             let taken = ContinuousClock.now - began
-            try? await Task.sleep(for: taken * 4)
+            await Task.pause(for: taken * 4)
             guard !Task.isCancelled else { break }
         }
         return done

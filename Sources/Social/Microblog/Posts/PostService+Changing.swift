@@ -29,7 +29,7 @@ extension PostService {
             if post.visibility.isClosed, !post.isBackfilled {
                 new.limited?.audience = audience(of: post, saying: new.message)
             }
-        } else if !details.warning.isEmpty, (try? await database.openLimited()) != nil {
+        } else if !details.warning.isEmpty, await database.canUseLimited() {
             // Clients that do not support content warnings must not receive the hidden text.
             new.limited = LimitedPost(tuple: TupleID(0), details: details)
         }

@@ -48,7 +48,7 @@ extension PostService {
         let details = index.read { $0.details(of: id.rawValue) } ?? PostDetails()
         let images = pictures.onlyShown(by: id, details.images.map(\.id), of: post.user)
         var isKept = false
-        if canUndo, (try? await database.openLimited()) != nil {
+        if canUndo, await database.canUseLimited() {
             isKept = true
             steps.append(
                 .write(
@@ -66,7 +66,9 @@ extension PostService {
         where try await self.pictures.image(image)?.owner == post.user {
             // Authors who delete a post to write it anew still need its pictures.
             let lease = isOwn ? pictures.looseImageMilliseconds : isKept ? whatIsSaidMilliseconds : 0
-            _ = try? await server.renew(image, in: BlogSpaces.media, lease: .milliseconds(lease))
+            await log.attempt(to: "let unused pictures expire") {
+                try await server.renew(image, in: BlogSpaces.media, lease: .milliseconds(lease))
+            }
         }
         // The kept post contains its details, so this tuple is not needed to restore it.
         try await database.takeAll(
@@ -140,7 +142,7 @@ for: user, atLeast: author == user.name ? .user : .moderator, steps,
 
     private func deleted(_ id: TupleID, by user: SignedInUser) async throws -> [Value]? {
         // Before the space was closed, anybody could have written such a tuple.
-        guard (try? await database.openLimited()) != nil else { return nil }
+        guard await database.canUseLimited() else { return nil }
         let template = Template([.any, .any, .any, .literal(.id(id.rawValue)), .any, .literal(.name(user.name))])
         return try await server.read(
             template, from: BlogSpaces.limited, timeout: .none, consistency: .linearizable

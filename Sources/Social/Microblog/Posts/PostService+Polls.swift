@@ -56,7 +56,7 @@ as: user,
         while !Task.isCancelled {
             // Polls end here a second late, because votes from the last moment may still be on their way.
             if let now = clock.certainNow { index.endPolls(upTo: now - min(now, 1_000)) }
-            try? await Task.sleep(for: .seconds(1))
+            await Task.pause(for: .seconds(1))
         }
     }
 }

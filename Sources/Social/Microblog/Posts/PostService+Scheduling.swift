@@ -71,7 +71,7 @@ extension PostService {
     func postScheduled() async {
         while !Task.isCancelled {
             // This usually looks once a second. That is cheap, and people may schedule, move or cancel posts at any time.
-            try? await Task.sleep(for: await postScheduled(atOwnTime: clock.certainNow))
+            await Task.pause(for: postScheduled(atOwnTime: clock.certainNow))
         }
     }
 
@@ -80,7 +80,7 @@ extension PostService {
     /// - Returns: how long to wait before the next call: a second, or longer if only the leader's time is behind. Asking for that time costs a write.
     func postScheduled(atOwnTime own: UInt64?) async -> Duration {
         guard let own, let first = index.read({ $0.laterPosts.due(at: own, limit: 1) }).first,
-            let now = try? await database.clusterTime()
+            let now = await log.attempt(to: "read the leader's time", { try await database.clusterTime() })
         else { return .seconds(1) }
         guard first.time <= now else { return .milliseconds(min(first.time - now, 30_000)) }
         await postScheduled(upTo: min(own, now))
@@ -113,13 +113,13 @@ extension PostService {
                 digest: Secret.digest(""), name: account.name, kind: .application, application: "A post for later")
             _ = try await publish(later, as: SignedInUser(account: account, session: session), at: now)
             return true
-        } catch let failure as Failure {
+        } catch {
+            // `signedOut` means that the guard found nothing: another server has published the post, or its author cancelled it.
+            let kind = (error as? BlogError)?.kind
+            if kind != .signedOut { log.record(error, failingTo: "publish a scheduled post") }
+            guard let failure = error as? Failure else { return kind == .notReady }
             // A program may have written a tuple that is too large for a post. Do not retry it, because other posts would wait behind it.
             return ![.notAllowed, .statementFailed, .tupleTooLarge, .invalidTuple, .malformed].contains(failure.code)
-        } catch let problem as BlogError {
-            return problem.kind == .notReady
-        } catch {
-            return false
         }
     }
 

@@ -37,6 +37,7 @@ package struct PreviewCard: Equatable, Sendable {
         card.site = Self.plain(site, upTo: 60)
         card.author = Self.plain(author, upTo: 60)
         card.pictureDescription = Self.plain(pictureDescription, upTo: Self.descriptionLength)
+        // The card is stored without an invalid language code.
         if let code = language, (try? PostDetails.check(language: code)) == nil { card.language = nil }
         if page.utf8.count > link.utf8.count + 500 { card.page = link }
         return card

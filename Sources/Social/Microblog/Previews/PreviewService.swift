@@ -63,7 +63,13 @@ package struct PreviewService: BlogService {
         }
         var record: PictureRecord?
         // A page without a usable picture still has a title.
-        if let picture { record = try? await self.record(of: picture) }
+        do {
+            if let picture { record = try await self.record(of: picture) }
+        } catch let error as PictureError where error.isFinal {
+            // Many sites have pictures that cannot be read. Operators can do nothing about that.
+        } catch {
+            log.record(error, failingTo: "store the picture of a link preview")
+        }
         let lease: Timeout = card.title.isEmpty ? .milliseconds(Self.emptyMilliseconds) : .forever
         return try await claim.finish(
             rememberedFor: Self.memory,
@@ -101,9 +107,10 @@ package struct PreviewService: BlogService {
     func tidy() async {
         while !Task.isCancelled {
             // An incomplete index does not know all posts.
-            let isDone = index.isCurrent ? (try? await tidy(at: clock.now)) != nil : false
+            var isDone = false
+            if index.isCurrent { isDone = await log.attempt(to: "prune link previews") { try await tidy(at: clock.now) } != nil }
             // Such a preview only takes room, so once an hour is enough. A server that has just started may still wait for its index or for a leader.
-            try? await Task.sleep(for: isDone ? .seconds(3_600) : .seconds(5))
+            await Task.pause(for: isDone ? .seconds(3_600) : .seconds(5))
         }
     }
 

@@ -45,11 +45,16 @@ extension RelationshipService {
     func renewFollows() async {
         while !Task.isCancelled {
             for id in index.read(\.requests.inOldTuples).sorted() {
-                // There may be thousands, and a busy cluster would refuse the others, too.
-                do { try await renewFollow(in: TupleID(id)) } catch { if (error as? Failure)?.code == .busy { break } }
+                do {
+                    try await renewFollow(in: TupleID(id))
+                } catch {
+                    log.record(error, failingTo: "renew a follow")
+                    // There may be thousands, and a busy cluster would refuse the others, too.
+                    if (error as? Failure)?.code == .busy { break }
+                }
             }
             // A server that starts does not know which tuples were changed before, so this must be quick.
-            try? await Task.sleep(for: .seconds(1))
+            await Task.pause(for: .seconds(1))
         }
     }
 
@@ -101,7 +106,7 @@ extension RelationshipService {
         let text = host.trimmed.lowercased()
         let rest = text.firstRange(of: "://").map { text[$0.upperBound...] } ?? text[...]
         let name = String((rest.split(separator: "@").last ?? "").prefix { $0 != "/" })
-        // The names of accounts have other letters encoded.
+        // The names of accounts have other letters encoded. The caller refuses what is no host name.
         return name.utf8.allSatisfy { $0 < 0x80 } ? name : (try? ServerName.read(name)) ?? name
     }
 }

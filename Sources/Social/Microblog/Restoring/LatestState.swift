@@ -86,7 +86,9 @@ struct LatestState: Equatable, Sendable {
                     let signature = SHA256.authenticationCode(of: Array(bytes[..<start]), key: secret)
                     return reader.isAtEnd && Secret.isSame(fields[1].bytes ?? [], signature)
                 }
-            } catch {}
+            } catch {
+                // The bytes are damaged, so the result is nil.
+            }
             return false
         }
         guard isWhole, time > 0 else { return nil }
@@ -120,6 +122,7 @@ struct LatestState: Equatable, Sendable {
             let isWhole = (fields[1].bytes ?? []).withUnsafeBytes { raw -> Bool in
                 var reader = ByteReader(raw)
                 while !reader.isAtEnd {
+                    // Damaged bytes make the whole state invalid.
                     guard let distance = try? reader.readVarint() else { return false }
                     last &+= distance
                     posts.append(last)

@@ -27,13 +27,16 @@ package struct RestoreService: BlogService {
         var isLast = false
         while !isLast {
             // Write it once more when the server stops.
-            isLast = (try? await Task.sleep(for: pause)) == nil
+            isLast = await !Task.pause(for: pause)
             let began = ContinuousClock.now
             // The index has neither passwords nor tokens, so their changes move only the position.
+            // If the position cannot be read, `latestState` fails, too, and that is logged.
             let now = (index.revision as UInt64?, isLast ? nil : (try? await index.position(of: server, .local)))
             guard index.isComplete, now != known, let secret = database.knownSecret else { continue }
             // A server that stops may not answer any more. Then only the index has news.
-            guard var latest = isLast ? last : (try? await latestState()) else { continue }
+            var current = last
+            if !isLast { current = await log.attempt(to: "read the latest state") { try await latestState() } }
+            guard var latest = current else { continue }
             if isLast {
                 latest.time = clock.now
                 index.read { latest.update(from: $0) }
@@ -43,9 +46,13 @@ package struct RestoreService: BlogService {
             last?.time = latest.time
             guard latest != last else { continue }
             last = latest
-            // If the disk is full, the next change writes it.
-            try? NewFile.replace(
-                Self.latestStateFile(inData: data), latest.encoded(secret), mode: 0o600, forSameReaders: false)
+            do {
+                try NewFile.replace(
+                    Self.latestStateFile(inData: data), latest.encoded(secret), mode: 0o600, forSameReaders: false)
+            } catch {
+                // The next change writes it again.
+                log.record(error, failingTo: "write the latest state")
+            }
             await backups.copyLatestState()
             // Spend at most a hundredth of the time on this, however large the site is.
             pause = max(.seconds(2), (.now - began) * 100)
@@ -74,9 +81,9 @@ package struct RestoreService: BlogService {
         guard let restored else { return }
         var pauses = BackOff(from: .milliseconds(200), upTo: .seconds(1))
         while !Task.isCancelled {
-            if (try? await finish(restored)) != nil { return }
+            if await log.attempt(to: "finish the restore", { try await finish(restored) }) != nil { return }
             // The cluster may have no leader yet, and does not tell when it has one.
-            try? await Task.sleep(for: pauses.next())
+            await Task.pause(for: pauses.next())
         }
     }
 
@@ -87,7 +94,7 @@ package struct RestoreService: BlogService {
         let tokens = try await tokensOfBackup(restored)
         // The index of a large site takes some minutes, and does not tell when it is complete.
         while !index.isComplete { try await Task.sleep(for: .milliseconds(200)) }
-        if let secret = database.knownSecret, let later = LatestState(restored.later, secret) {
+        if let later = laterState(of: restored) {
             let now = try await latestState()
             // A backup that is newer than the other state has nothing to learn from it.
             if now.isOlder(than: later, restoredAt: restored.time, clock) {
@@ -121,6 +128,18 @@ package struct RestoreService: BlogService {
             backups.claim.removal,
         ]
         try await database.submit(BlogTransaction(steps))
+    }
+
+    private struct InvalidState: Error, CustomStringConvertible {
+        let description = "it is damaged, or belongs to another site"
+    }
+
+    /// The state from after the backup; nil if the restore has none that is valid.
+    private func laterState(of restored: RestoredData) -> LatestState? {
+        guard let secret = database.knownSecret, !restored.later.isEmpty else { return nil }
+        if let later = LatestState(restored.later, secret) { return later }
+        log.record(InvalidState(), failingTo: "use the latest state for the restore")
+        return nil
     }
 
     /// The keys of accounts whose password was set after the restore: by an earlier attempt, or by somebody who changed it since.
@@ -197,8 +216,9 @@ BlogTransaction(
             case .password: try await database.commit(BlogTransaction(Self.passwordSteps(deed)))
             case .role, .deletedPosts: break
             }
-        } catch is BlogError {
+        } catch let problem as BlogError {
             // Somebody is changing this account. An admin can still do it again.
+            log.record(problem, failingTo: "repeat an action that the restore undid")
         }
     }
 

@@ -41,7 +41,10 @@ extension RestoreService {
     /// id. Otherwise everybody would be signed out, and feed readers would show all posts as new.
     /// - cluster: the id of the present cluster.
     package func siteID(in cluster: String) async -> String {
-        let known = index.isReady ? index.read { $0.settings.origin?.origin } : try? await storedOrigin(.local)
+        var known = index.read { $0.settings.origin?.origin }
+        if !index.isReady {
+            known = await log.attempt(to: "read the site's origin") { try await storedOrigin(.local) } ?? nil
+        }
         return known?.cluster ?? restored?.cluster ?? cluster
     }
 

@@ -8,6 +8,7 @@ import TupleSpace
 package final class SearchIndex: Sendable {
     private let path: String
     private let isTemporary: Bool
+    private let log: FailureLog
     private let thread = BackgroundThread(named: "search", limit: 16)
     /// The connection for writing, which is used on `thread` alone.
     private let writing = Connection()
@@ -57,32 +58,45 @@ package final class SearchIndex: Sendable {
     package static var memory: Int { SQLiteDatabase.memory }
 
     /// - directory: the directory for the file; nil for a temporary file.
-    init(directory: String?) {
+    init(directory: String?, log: FailureLog = FailureLog()) {
+        self.log = log
         isTemporary = directory == nil
         path =
             directory.map { "\($0)/search.sqlite" }
             ?? "\(NSTemporaryDirectory())/starling-search-\(UInt64.random(in: 1 ... .max)).sqlite"
     }
 
-    deinit {
-        guard isTemporary else { return }
-        for ending in ["", "-wal", "-shm"] { try? FileManager.default.removeItem(atPath: path + ending) }
-    }
+    deinit { if isTemporary { removeFiles() } }
 
     private func discard() {
         for connection in [writing] + reading { connection.close() }
-        for ending in ["", "-wal", "-shm"] { try? FileManager.default.removeItem(atPath: path + ending) }
+        removeFiles()
+    }
+
+    private func removeFiles() {
+        for file in [path, path + "-wal", path + "-shm"] where FileManager.default.fileExists(atPath: file) {
+            do {
+                try FileManager.default.removeItem(atPath: file)
+            } catch {
+                log.record(error, failingTo: "delete the search index")
+            }
+        }
     }
 
     /// Deletes a file that may be damaged or outdated, so that it is rebuilt. The index never waits for the disk, which the log needs. So the
     /// file survives a crash of this process, but perhaps not one of the machine. It is outdated if another release wrote words in another form.
     private func discardFormer() {
+        // If either file cannot be read, the index is rebuilt, which is always safe.
         let boot = (try? String(contentsOfFile: "/proc/sys/kernel/random/boot_id", encoding: .utf8)) ?? ""
         let note = path + ".boot"
         let mark = "\(boot)\(SearchWords.version)"
         if let known = try? String(contentsOfFile: note, encoding: .utf8), known == mark, !boot.isEmpty { return }
         discard()
-        try? mark.write(toFile: note, atomically: true, encoding: .utf8)
+        do {
+            try mark.write(toFile: note, atomically: true, encoding: .utf8)
+        } catch {
+            log.record(error, failingTo: "write the version of the search index")
+        }
     }
 
     private func write<Result: Sendable>(
@@ -96,7 +110,7 @@ package final class SearchIndex: Sendable {
                     try database.execute("COMMIT")
                     return result
                 } catch {
-                    // SQLite may have rolled back by itself.
+                    // This fails if SQLite has rolled back by itself. The caller gets the first error.
                     try? database.execute("ROLLBACK")
                     throw error
                 }
@@ -126,14 +140,17 @@ package final class SearchIndex: Sendable {
                 }
             } catch let failure as Failure where failure.code == .positionGone {
                 // The events after the saved position are no longer available.
-                _ = try? await write { try $0.run("DELETE FROM progress") }
-            } catch is SQLiteDatabase.Problem {
+                await log.attempt(to: "reset the search index") { try await write { try $0.run("DELETE FROM progress") } }
+            } catch let problem as SQLiteDatabase.Problem {
+                log.record(problem, failingTo: "write the search index")
                 // The disk is full, or the file is damaged. The index can always be rebuilt from the tuplespace.
                 ready.withLock { $0 = false }
                 discard()
-            } catch {}
+            } catch {
+                log.record(error, failingTo: "update the search index")
+            }
             // Without a cluster, each attempt fails at once. Two a second cost little, and searches work soon after it is back.
-            try? await Task.sleep(for: .milliseconds(500))
+            await Task.pause(for: .milliseconds(500))
         }
     }
 
@@ -276,7 +293,12 @@ package final class SearchIndex: Sendable {
     /// The words of posts that begin with this one; nil if a search must find them itself.
     func completions(of beginning: String) -> [String]? {
         guard ready.withLock({ $0 }) else { return nil }
-        return try? read { try $0.completions(of: beginning) }
+        do {
+            return try read { try $0.completions(of: beginning) }
+        } catch {
+            log.record(error, failingTo: "read the search index")
+            return nil
+        }
     }
 
     /// The newest posts between two ids that match an expression: see `PostQuery.expression`.

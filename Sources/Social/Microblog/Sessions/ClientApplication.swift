@@ -72,6 +72,7 @@ package struct ClientApplication: Equatable, Sendable {
     /// Returns nil if the cluster did not issue this id.
     package init?(id: String, _ key: [UInt8]) {
         let halves = id.split(separator: ".")
+        // Anybody can send any id, so a malformed one is no fault of the server.
         guard id.utf8.count <= 8_000, halves.count == 2,
             Secret.isSame(halves[1].utf8, Self.sign("id:" + halves[0], key).utf8),
             let bytes = Secret.bytes(of: String(halves[0])), case .array(let items)? = try? JSONParser.parse(bytes)

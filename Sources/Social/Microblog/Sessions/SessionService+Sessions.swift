@@ -61,7 +61,7 @@ extension SessionService {
         do {
             return try await open(account, .key, application: application, secret: secret, asking: [proof.step])
         } catch {
-            _ = try? await admin.removeToken(secret.digest)
+            await log.attempt(to: "remove an unused token") { try await admin.removeToken(secret.digest) }
             throw error
         }
     }
@@ -251,7 +251,13 @@ for: user, atLeast: .user,
     package func isSignedIn(_ user: SignedInUser) async -> Bool {
         if index.user(by: user.session.digest) != nil { return true }
         // The session may be so new that this server's index does not know it.
-        return (try? await database.check(user)) != nil
+        do {
+            try await database.check(user)
+            return true
+        } catch {
+            if (error as? BlogError)?.kind != .signedOut { log.record(error, failingTo: "check a session") }
+            return false
+        }
     }
 }
 

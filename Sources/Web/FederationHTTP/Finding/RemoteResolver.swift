@@ -40,12 +40,12 @@ final class RemoteResolver: Sendable {
     private func find(_ address: RemoteAddress, at site: SiteAddress) async -> RemoteFinding {
         switch await client.find(AddressSearch(address, now: microblog.clock.now), at: site) {
         case .found(.person(let person)):
-            guard (try? await federation.remember(person)) != nil else { return .silence }
+            guard await microblog.log.attempt(to: "store a remote user", { try await federation.remember(person) }) != nil else { return .silence }
             // The next page shows the latest posts.
             beginRefresh(person, at: site)
             return .person(AccountName(person.name))
         case .found(.post(let note)):
-            guard let ids = try? await federation.store([note]) else { return .silence }
+            guard let ids = await microblog.log.attempt(to: "store a remote post", { try await federation.store([note]) }) else { return .silence }
             return (ids.first ?? nil).map { .post($0) } ?? .nothing
         case .nothing: return .nothing
         case .silence, .fetch: return .silence
@@ -58,10 +58,12 @@ final class RemoteResolver: Sendable {
     }
 
     func completeThread(around post: TupleID) async {
-        guard let site = await site(), let uri = try? await federation.uri(of: post, at: site),
-            site.target(of: uri) == nil
-        else { return }
-        let parent = try? await federation.missingParent(of: post)
+        guard let site = await site() else { return }
+        let known = await microblog.log.attempt(to: "read a remote post") {
+            try await (uri: federation.uri(of: post, at: site), parent: federation.missingParent(of: post))
+        }
+        guard let uri = known?.uri, site.target(of: uri) == nil else { return }
+        let parent = known?.parent
         let above = parent.flatMap { beginFetch(.above($0), of: $0, at: site) }
         let below = beginFetch(.below(uri), of: uri, at: site)
         let both = Task {
@@ -98,9 +100,9 @@ final class RemoteResolver: Sendable {
             if person.outbox == nil || person.fetched + FederationLimits.profileMilliseconds <= microblog.clock.now {
                 let found = await client.find(ActorResolver(refreshing: person, now: microblog.clock.now), at: site)
                 if found.isSilent { return false }
-                if found.isGone { try? await federation.forget(person.id) }
+                if found.isGone { await microblog.log.attempt(to: "delete a remote user") { try await federation.forget(person.id) } }
                 guard let changed = found.person else { return true }
-                try? await federation.remember(changed)
+                await microblog.log.attempt(to: "store a remote user") { try await federation.remember(changed) }
                 person = changed
             }
             return await fetch(.by(person), at: site)
@@ -111,7 +113,7 @@ final class RemoteResolver: Sendable {
     private func fetch(_ place: ThreadResolver.Place, at site: SiteAddress) async -> Bool {
         switch await client.find(ThreadResolver(place, now: microblog.clock.now), at: site) {
         case .found(let notes):
-            if !notes.isEmpty { _ = try? await federation.store(notes) }
+            if !notes.isEmpty { await microblog.log.attempt(to: "store a remote post") { try await federation.store(notes) } }
             return true
         case .nothing: return true
         case .silence, .fetch: return false

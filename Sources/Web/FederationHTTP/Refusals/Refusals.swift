@@ -22,6 +22,7 @@ final class Refusals: Sendable {
     private static let limit = 500
 
     private let federation: FederationService
+    private let log: FailureLog
     private let clock: ClusterClock
     private let counts = Mutex<[Key: Count]>([:])
     private let signals: AsyncStream<Void>
@@ -29,6 +30,7 @@ final class Refusals: Sendable {
 
     init(_ microblog: Microblog, pause: Duration) {
         (federation, clock, self.pause) = (microblog.federation, microblog.clock, pause)
+        log = microblog.log
         (signals, source) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
@@ -64,7 +66,8 @@ final class Refusals: Sendable {
         let records = taken.map { key, count in
             RefusalRecord(host: key.host, reason: key.reason.rawValue, count: count.count, latest: count.latest)
         }
-        guard !records.isEmpty, (try? await federation.add(records)) == nil else { return }
+        guard !records.isEmpty else { return }
+        if await log.attempt(to: "record refused requests", { try await federation.add(records) }) != nil { return }
         // The cluster may have no leader now.
         for (key, count) in taken { note(key.host, key.reason, count: count.count, at: count.latest) }
     }

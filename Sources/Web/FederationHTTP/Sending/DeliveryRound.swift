@@ -32,6 +32,7 @@ final class DeliveryRound: Sendable {
     private static let quiet = Duration.seconds(1)
 
     private let federation: FederationService
+    private let log: FailureLog
     private let clock: ClusterClock
     private let claim: Claim
     /// When the claim was taken or extended last.
@@ -46,6 +47,7 @@ final class DeliveryRound: Sendable {
         hear: @escaping @Sendable (OutboxEntry) -> Void
     ) {
         (federation, clock) = (microblog.federation, microblog.clock)
+        log = microblog.log
         (self.claim, self.claimed) = (claim, claimed)
         (self.runner, self.hear) = (runner, hear)
     }
@@ -63,12 +65,12 @@ final class DeliveryRound: Sendable {
 
     private func work() async -> End {
         // After a long silence, there may be much to read.
-        let known = await claim.extended(by: Self.lease) { try? await federation.outgoing() }
+        let known = await claim.extended(by: Self.lease) { await log.attempt(to: "read the outbox") { try await federation.outgoing() } }
         guard let known else { return .lost }
         var confirmed = claimed
         if .now - claimed >= Self.renewal {
             confirmed = .now
-            guard (try? await claim.renew(for: Self.lease)) == true else { return .lost }
+            guard await log.attempt(to: "renew a claim", { try await claim.renew(for: Self.lease) }) == true else { return .lost }
         }
         for act in known.acts.sorted(by: { $0.id < $1.id }) { hear(act) }
         var state = State(scheduler: DeliveryScheduler(known.acts, known.hosts, known.late), confirmed: confirmed)
@@ -88,8 +90,9 @@ final class DeliveryRound: Sendable {
                     }
                 }
                 if let steps = record(&state) {
-                    group.addTask { [events, federation, claim] in
-                        events.add(.recorded(isOurs: try? await federation.record(steps, under: claim)))
+                    group.addTask { [events, federation, claim, log] in
+                        let isOurs = await log.attempt(to: "record deliveries") { try await federation.record(steps, under: claim) }
+                        events.add(.recorded(isOurs: isOurs))
                     }
                 } else if let end = await end(&state) {
                     return end
@@ -167,11 +170,11 @@ final class DeliveryRound: Sendable {
         guard state.writing == nil, now >= state.pause else { return nil }
         if let (reason, since) = state.ending {
             guard state.inFlight == 0 || now - since >= DeliveryLimits.grace else { return nil }
-            if reason == .stopped { try? await claim.release() }
+            if reason == .stopped { await log.attempt(to: "release a claim") { try await claim.release() } }
             return reason
         }
         if state.reach.isCutOff(at: now) {
-            try? await claim.release()
+            await log.attempt(to: "release a claim") { try await claim.release() }
             return .unreachable
         }
         guard state.inFlight == 0, now - state.latest >= Self.quiet,
@@ -179,10 +182,10 @@ final class DeliveryRound: Sendable {
         else {
             return nil
         }
-        guard (try? await federation.record(state.scheduler.settle(federation), under: claim)) == true else {
-            return .lost
-        }
-        try? await claim.release()
+        let steps = state.scheduler.settle(federation)
+        let isOurs = await log.attempt(to: "record deliveries") { try await federation.record(steps, under: claim) }
+        guard isOurs == true else { return .lost }
+        await log.attempt(to: "release a claim") { try await claim.release() }
         return .settled
     }
 

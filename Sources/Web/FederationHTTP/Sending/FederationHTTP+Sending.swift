@@ -57,6 +57,7 @@ extension FederationHTTP {
                 isCutOff = await send(at: site, claim, since: now, mentions) == .unreachable
                 return true
             } catch {
+                microblog.log.record(error, failingTo: "start deliveries")
                 return false
             }
         }
@@ -79,11 +80,11 @@ extension FederationHTTP {
             guard end == .behind else { return end }
             // Each round reads all acts, and a busy server may end the news again at once.
             guard (try? await Task.sleep(for: pauses.next())) != nil else {
-                try? await claim.release()
+                await microblog.log.attempt(to: "release a claim") { try await claim.release() }
                 return .stopped
             }
             claimed = .now
-            guard (try? await claim.renew(for: DeliveryRound.lease)) == true else { return .lost }
+            guard await microblog.log.attempt(to: "renew a claim", { try await claim.renew(for: DeliveryRound.lease) }) == true else { return .lost }
         }
     }
 }

@@ -88,8 +88,8 @@ final class MentionSearch: Sendable {
                     return (result, !result.isSilent)
                 }
                 if let person = result?.person {
-                    let stored: Void? = try? await BackOff.whileBusy {
-                        try await microblog.federation.remember(person, telling: post.act)
+                    let stored: Void? = await microblog.log.attempt(to: "store a remote user") {
+                        try await BackOff.whileBusy { try await microblog.federation.remember(person, telling: post.act) }
                     }
                     // The post is delivered to that person only after this write.
                     if stored == nil { silent.append(name) }

@@ -92,7 +92,7 @@ package final class PushDelivery: Sendable {
         let claim = notifications.claim(toPush: number, to: push.subscription)
         await claim.whenFree(
             after: await place(number ^ push.subscription.rawValue), every: times.turn, within: Self.memory / 2,
-            failed: { log.warn(of: $0) }
+            failed: { [log] in log.warn(of: $0) }
         ) {
             switch await writer.draft(push) {
             case .notAskedFor: true
