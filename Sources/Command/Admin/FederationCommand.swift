@@ -57,8 +57,8 @@ struct FederationOnCommand: AsyncParsableCommand {
     @Flag(help: "Print JSON.") var json = false
 
     func run() async throws {
-        let overview = try await OperatorStore.federation(connection) { federation in
-            try await federation.turnOn(
+        let overview = try await OperatorStore.federation(connection) { federationAdmin in
+            try await federationAdmin.turnOn(
                 byOperator: operatorName, at: address, isOnlyForAllowed: onlyAllowed.map { $0 == .on })
         }
         FederationText.show(overview, json: json)
@@ -111,13 +111,13 @@ struct FederationSettingsCommand: AsyncParsableCommand {
     func run() async throws {
         let overview = try await OperatorStore.use(connection) { microblog in
             if [onlyAllowed, signedRequests, publicRules].contains(where: { $0 != nil }) {
-                try await microblog.federation.changeSetting(by: .operator(operatorName)) { setting in
+                try await microblog.federationAdmin.changeSetting(by: .operator(operatorName)) { setting in
                     setting.isOnlyForAllowed = onlyAllowed.map { $0 == .on } ?? setting.isOnlyForAllowed
                     setting.needsSignatures = signedRequests.map { $0 == .on } ?? setting.needsSignatures
                     setting.publishesRules = publicRules.map { $0 == .on } ?? setting.publishesRules
                 }
             }
-            return try await microblog.federation.overview()
+            return try await microblog.federationAdmin.overview()
         }
         let choices = FederationText.choices(overview.setting)
         guard !json else {
@@ -142,7 +142,7 @@ struct FederationRefusedCommand: AsyncParsableCommand {
     @Flag(help: "Print JSON.") var json = false
 
     func run() async throws {
-        let refused = try await OperatorStore.use(connection) { try await $0.federation.refusals() }
+        let refused = try await OperatorStore.use(connection) { try await $0.federationAdmin.refusals() }
         guard !json else {
             let items = refused.map { record in
                 [
@@ -157,7 +157,7 @@ struct FederationRefusedCommand: AsyncParsableCommand {
             table.add(
                 Timestamp.iso8601(milliseconds: record.latest), String(record.count),
                 record.host.isEmpty ? "others" : record.host,
-                FederationService.sentence(forRefusal: record.reason).description)
+                FederationAdmin.sentence(forRefusal: record.reason).description)
         }
         table.lines.forEach { Terminal.line($0) }
     }
@@ -178,7 +178,7 @@ enum FederationText {
     }
 
     static func show(_ overview: FederationOverview, json: Bool) {
-        let problems = overview.problems.map { FederationService.sentence(for: $0).description }
+        let problems = overview.problems.map { FederationAdmin.sentence(for: $0).description }
         guard !json else {
             return Terminal.json([
                 "state": .string(overview.setting?.state.rawValue ?? "off"), "address": .string(overview.address),

@@ -20,7 +20,7 @@ struct RuleOptions: ParsableArguments {
         change.refusesPictures = pictures.map { $0 == .off }
         change.refusesReports = reports.map { $0 == .off }
         let rule = try await OperatorStore.use(connection) { [change] microblog in
-            try await microblog.federation.change(host, change, by: .operator(operatorName)).rule
+            try await microblog.federationAdmin.change(host, change, by: .operator(operatorName)).rule
         }
         if json { Terminal.json(rule.json) } else { Terminal.line(rule.line) }
     }
@@ -100,7 +100,7 @@ struct FederationUnblockCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await OperatorStore.use(connection) {
-            try await $0.federation.removeRule(for: host, byOperator: operatorName)
+            try await $0.federationAdmin.removeRule(for: host, byOperator: operatorName)
         }
         Terminal.line("\(host): no rule")
     }
@@ -131,7 +131,7 @@ struct RulesListCommand: AsyncParsableCommand {
     @Flag(help: "Print JSON.") var json = false
 
     func run() async throws {
-        let all = try await OperatorStore.use(connection) { try await $0.federation.storedRules() }.map(\.rule)
+        let all = try await OperatorStore.use(connection) { try await $0.federationAdmin.storedRules() }.map(\.rule)
         let text = text?.lowercased() ?? ""
         let rules = all.filter {
             text.isEmpty || $0.host.contains(text) || $0.comment.lowercased().contains(text)
@@ -155,7 +155,7 @@ struct RulesExportCommand: AsyncParsableCommand {
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
-        let rules = try await OperatorStore.use(connection) { try await $0.federation.storedRules() }.map(\.rule)
+        let rules = try await OperatorStore.use(connection) { try await $0.federationAdmin.storedRules() }.map(\.rule)
         let text = Blocklist.text(rules, isForAllowed: allowed)
         for line in text.dropLast().split(separator: "\n") { Terminal.line(String(line)) }
     }
@@ -187,13 +187,13 @@ struct RulesImportCommand: AsyncParsableCommand {
         let path = file == "-" ? InputFile.standardInput : UserDirectories.expanded(file)
         let text = try InputFile.text(path, .blocklist)
         try await OperatorStore.use(connection) { microblog in
-            let found = try await microblog.federation.prepareImport(
+            let found = try await microblog.federationAdmin.prepareImport(
                 text, usual: HostRule.Kind(rawValue: usual.rawValue) ?? .block, isWeakening: weaker,
                 by: .operator(operatorName))
             show(found)
             guard let id = found.id else { return Terminal.say("Nothing changes.") }
             try confirm()
-            try await microblog.federation.applyImport(id, by: .operator(operatorName))
+            try await microblog.federationAdmin.applyImport(id, by: .operator(operatorName))
             Terminal.say("The rules are in force.")
         }
     }

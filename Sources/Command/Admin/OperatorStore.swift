@@ -43,12 +43,12 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
 
     /// Changes federation, and returns its state afterwards.
     static func federation(
-        _ connection: ConnectionOptions, _ change: (FederationService) async throws -> Void = { _ in }
+        _ connection: ConnectionOptions, _ change: (FederationAdmin) async throws -> Void = { _ in }
     ) async throws -> FederationOverview {
         let status = try await connection.withClient(as: .operator) { try await $0.clusterStatus() }
         return try await use(connection) { microblog in
-            try await change(microblog.federation)
-            return try await microblog.federation.overview(among: status.members.map(\.name), in: "\(status.id)")
+            try await change(microblog.federationAdmin)
+            return try await microblog.federationAdmin.overview(among: status.members.map(\.name), in: "\(status.id)")
         }
     }
 

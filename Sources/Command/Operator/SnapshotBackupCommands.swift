@@ -174,7 +174,7 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
         let cluster = NewCluster(plan: new, data: path)
         try cluster.keepPlan()
         Terminal.line("\(path) holds the state of \(file), as server \(new.name) of cluster \(new.cluster).")
-        if try BackupFolder.federates(source) { Terminal.line(FederationService.sentence(for: .copy).description) }
+        if try BackupFolder.federates(source) { Terminal.line(FederationAdmin.sentence(for: .copy).description) }
         cluster.sayHowToStart()
     }
 

@@ -17,6 +17,10 @@ package final class Microblog: Sendable {
     package let moderation: ModerationService
     package let notifications: NotificationService
     package let federation: FederationService
+    package let inbox: InboxService
+    package let outbox: OutboxService
+    package let federationAdmin: FederationAdmin
+    let federationMaintenance: FederationMaintenance
     package let previews: PreviewService
     package let site: SiteService
     package let backups: BackupService
@@ -83,8 +87,11 @@ package final class Microblog: Sendable {
         (self.posts, self.accounts, self.moderation) = (posts, accounts, moderation)
         relationships = RelationshipService(database: database, timelines: timelines)
         notifications = NotificationService(database: database, timelines: timelines, moderation: moderation)
-        federation = FederationService(
-            database: database, posts: posts, accounts: accounts, notifications: notifications)
+        federation = FederationService(database: database)
+        inbox = InboxService(database: database, federation: federation, posts: posts, moderation: moderation)
+        outbox = OutboxService(database: database, federation: federation, posts: posts, notifications: notifications)
+        federationAdmin = FederationAdmin(database: database, accounts: accounts, federation: federation, outbox: outbox)
+        federationMaintenance = FederationMaintenance(database: database, federation: federation, federationAdmin: federationAdmin)
         previews = PreviewService(database: database, pictures: pictures, turns: importTurns)
         site = SiteService(database: database, accounts: accounts, data: settings.directory)
         backups = BackupService(database: database, site: site, store: settings.backups)
@@ -109,7 +116,7 @@ package final class Microblog: Sendable {
         async let nightly: Void = backups.run()
         async let reports: Void = moderation.tidyReports()
         async let previews: Void = previews.tidy()
-        async let federation: Void = federation.run()
+        async let federation: Void = federationMaintenance.run()
         await timelines.words.follow(database.store, self.index)
         await policies
         await deletions

@@ -59,7 +59,7 @@ package final class FederationHTTP: Sendable {
         (fetches.connections, fetches.cutsReplies) = (FederationClient.connections, true)
         client = FederationClient(
             microblog: microblog, http: OutgoingHTTP(reach: .publicHosts(and: hosts), limits: fetches))
-        received = ReceivedActivities(microblog.federation)
+        received = ReceivedActivities(microblog.inbox)
         refusals = Refusals(microblog, pause: times.refusals)
         finder = RemoteResolver(microblog: microblog, client: client, place: place)
         signers = KnownSigners(microblog: microblog, client: client)

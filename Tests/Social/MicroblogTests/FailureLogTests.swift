@@ -82,7 +82,7 @@ struct FailureLogTests {
                 for number: UInt8 in 1...3 {
                     let follow = VerifiedActivity(
                         .follow("bob"), by: FederatedMicroblog.person("bea"), id: "https://b.example/f", digest: [number])
-                    #expect(await other.federation.apply(follow) == .later)
+                    #expect(await other.inbox.apply(follow) == .later)
                 }
             }
             #expect(lines == ["could not apply an incoming activity: the disk is full (disk-full)"])

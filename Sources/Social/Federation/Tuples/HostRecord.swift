@@ -113,7 +113,7 @@ package struct HeardRecord: Hashable, Sendable {
 /// What this site refused from another server or did not send to it: `("refused", host, reason, count, latest)` in `FederationSpaces.hosts`, for a week.
 package struct RefusalRecord: Hashable, Sendable {
     package var host: String
-    /// Such as `signature`. `FederationService.sentence(for:)` has the words for people.
+    /// Such as `signature`. `FederationAdmin.sentence(for:)` has the words for people.
     package var reason: String
     package var count: Int
     /// Milliseconds since 1970.

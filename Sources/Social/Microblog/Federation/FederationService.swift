@@ -3,12 +3,10 @@ import Localization
 import Synchronization
 import TupleSpace
 
-/// People and posts on other servers, and what they must learn of people here. `FederationHTTP` does the requests.
+/// The state of federation, and the remote users whom this site knows or looks for. `InboxService`, `OutboxService`,
+/// `FederationAdmin` and `FederationMaintenance` build on it, and `FederationHTTP` does the requests.
 package struct FederationService: BlogService {
     let database: BlogDatabase
-    let posts: PostService
-    let accounts: AccountService
-    let notifications: NotificationService
     let memory = FederationMemory()
 
     /// The setting as this server's index has it; nil if federation was never turned on.
@@ -51,15 +49,29 @@ package struct FederationService: BlogService {
         case .off, .paused: false
         }
     }
+
+    /// The cluster's key; nil until a server has made it, and in builds without TLS.
+    package func signingKey() async throws -> SigningKey? {
+        var sealed = index.read { $0.federation.key?.sealed }
+        if sealed == nil {
+            let found = try await server.read(
+                Self.keyTemplate, from: BlogSpaces.settings, timeout: .none, consistency: .local)
+            sealed = found.tuple.flatMap { FederationIndex.sealedKey($0.tuple.fields) }
+        }
+        guard let sealed else { return nil }
+        if let known = memory.key, known.sealed == sealed { return known.key }
+        guard let key = SigningKey(sealed: sealed, try await database.clusterSecret()) else { return nil }
+        memory.key = (sealed, key)
+        return key
+    }
+
+    static let keyTemplate = Template([.literal(.string("federation key")), .type(.bytes)])
 }
 
 /// What the service keeps in memory.
 final class FederationMemory: Sendable {
     private let lastPlace = Mutex<FederationPlace?>(nil)
     private let lastKey = Mutex<(sealed: [UInt8], key: SigningKey)?>(nil)
-    private let lastRules = Mutex<(version: HostRules.Version, rules: [StoredRule])?>(nil)
-    /// Set when no server of an earlier version is left. None can join after that.
-    let isUpgraded = Latch()
     private let currentFinder = Mutex<(any RemoteFinder)?>(nil)
     /// The searches of people here.
     let searches = Mutex(RecentRequests())
@@ -69,12 +81,6 @@ final class FederationMemory: Sendable {
     var finder: (any RemoteFinder)? {
         get { currentFinder.withLock { $0 } }
         set { currentFinder.withLock { $0 = newValue } }
-    }
-
-    /// The sorted rules, with the version from which they were made.
-    var rules: (version: HostRules.Version, rules: [StoredRule])? {
-        get { lastRules.withLock { $0 } }
-        set { lastRules.withLock { $0 = newValue } }
     }
 
     /// The last place for which somebody asked. Only `FederationHTTP` knows the cluster and the address of this server.

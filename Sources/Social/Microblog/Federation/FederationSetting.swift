@@ -70,7 +70,7 @@ package struct FederationPlace: Equatable, Sendable {
     package init(address: String?, cluster: String) { (self.address, self.cluster) = (address, cluster) }
 }
 
-/// A reason why a server does not federate. `FederationService.sentence(for:)` has the words for people.
+/// A reason why a server does not federate. `FederationAdmin.sentence(for:)` has the words for people.
 package enum FederationProblem: Equatable, Sendable {
     /// This program cannot send requests.
     case builtWithoutTLS

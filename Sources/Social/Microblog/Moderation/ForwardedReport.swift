@@ -73,13 +73,12 @@ extension ModerationService {
 
 // MARK: - From other servers
 
-extension FederationService {
+extension InboxService {
     /// Adds the steps that store a report by another server, as one report about each person.
     /// - Returns: false if the report is ignored, because a rule says so or there are too many.
     func store(
         _ report: RemoteReport, from sender: RemotePerson, _ transaction: inout BlogTransaction
     ) async throws -> Bool {
-        let moderation = notifications.moderation
         var (posts, people) = ([AccountName: [TupleID]](), [AccountName]())
         for post in report.posts.prefix(BlogLimits.postsPerReport) {
             posts[AccountName(post.author), default: []].append(TupleID(post.id))

@@ -41,7 +41,7 @@ extension PostService {
             if isNoted { steps.append(.auditEntry("delete", user.name, post.user, "\(id)")) }
             // Otherwise, the post would be fetched again with its thread.
             if let uri = post.limited?.remote?.uri {
-                steps += FederationService.steps(
+                steps += InboxService.steps(
                     toMarkDeleted: uri, for: FederationLimits.markedPostMilliseconds)
             }
         }

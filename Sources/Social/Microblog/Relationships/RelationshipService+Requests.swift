@@ -122,7 +122,7 @@ extension BlogDatabase {
         if isSet {
             transaction.add(.absent(space: space, template))
             transaction.add(record.written)
-            transaction.add(contentsOf: FederationService.padding)
+            transaction.add(contentsOf: FederationAdmin.padding)
         } else {
             let taken = transaction.add(.take(space: space, template))
             if index.read({ $0.federation.setting != nil }) {

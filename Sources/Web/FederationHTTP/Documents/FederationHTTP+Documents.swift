@@ -131,9 +131,9 @@ extension FederationHTTP {
     private func post(_ context: RequestContext) async throws -> Response? {
         guard let id = UInt64(context.parameter("id")).map(TupleID.init) else { return nil }
         return try await document(context, withPosts: true) { site in
-            guard let status = try await microblog.federation.publicPost(id, isSent: false) else {
+            guard let status = try await microblog.outbox.publicPost(id, isSent: false) else {
                 // A post from elsewhere has its document there.
-                if let uri = try await microblog.federation.uri(of: id, at: site), site.target(of: uri) == nil {
+                if let uri = try await microblog.outbox.uri(of: id, at: site), site.target(of: uri) == nil {
                     return nil
                 }
                 throw Self.nothing
@@ -170,7 +170,7 @@ extension FederationHTTP {
         var notes: [OutgoingNote] = []
         for status in list.statuses {
             // `publicPost` decides which posts other servers may have.
-            guard let post = try await microblog.federation.publicPost(status.id, isSent: false) else { continue }
+            guard let post = try await microblog.outbox.publicPost(status.id, isSent: false) else { continue }
             notes.append(try await documents.note(post))
         }
         let next = list.hasMore ? list.oldest.map { "\(outbox)?page=1&before=\($0)" } : nil
@@ -183,7 +183,7 @@ extension FederationHTTP {
         guard let site = try await documentSite(withPosts: true) else { throw Self.nothing }
         try await checkSigner(context, at: site)
         guard let id = UInt64(context.parameter("id")),
-            let answers = try await microblog.federation.answers(to: TupleID(id), upTo: Self.answerLimit, at: site)
+            let answers = try await microblog.outbox.answers(to: TupleID(id), upTo: Self.answerLimit, at: site)
         else { throw Self.nothing }
         return Self.response(OutgoingCollection.replies(to: id, answers, at: site))
     }

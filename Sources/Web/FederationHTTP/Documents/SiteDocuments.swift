@@ -65,7 +65,7 @@ struct SiteDocuments: Sendable {
     func note(_ status: Status) async throws -> OutgoingNote {
         let (id, author, post) = status.original
         let url = origin + PagePath.post(id, by: author.name)
-        let quotedPage = try await federation.pageElsewhere(ofQuoted: post.quote)
+        let quotedPage = try await microblog.outbox.pageElsewhere(ofQuoted: post.quote)
         let html = MessageHTML.document(
             post, isAnswer: post.parent != nil, page: url, quotedPage: quotedPage, origin: origin)
         var note = OutgoingNote(
@@ -76,7 +76,7 @@ struct SiteDocuments: Sendable {
         note.language = post.details.language ?? PostDetails.language(of: post.words)
         var people = post.mentioned
         if let parent = post.parent, !post.isParentGone {
-            note.inReplyTo = try await federation.uri(of: parent.post, at: site)
+            note.inReplyTo = try await microblog.outbox.uri(of: parent.post, at: site)
             // Other servers notify only the people who are mentioned.
             people.append(parent.account)
         }
@@ -113,7 +113,7 @@ struct SiteDocuments: Sendable {
         switch act.action {
         case .post, .edit:
             // Programs may write acts about posts of others.
-            guard let status = try await federation.publicPost(TupleID(act.object), isSent: true),
+            guard let status = try await microblog.outbox.publicPost(TupleID(act.object), isSent: true),
                 status.original.account.name.text == act.person
             else { return nil }
             return OutgoingActivity(act, .note(try await note(status)))
@@ -143,7 +143,7 @@ struct SiteDocuments: Sendable {
 
     /// A like or boost, or its end.
     private func mark(_ act: OutboxEntry) async throws -> OutgoingActivity? {
-        let uri = try await federation.uri(of: TupleID(act.post), at: site) ?? site.post(act.post)
+        let uri = try await microblog.outbox.uri(of: TupleID(act.post), at: site) ?? site.post(act.post)
         guard let post = federation.post(uri: uri) else {
             // The post is gone, but others still show the boost. They know it by its own id.
             return [.undoBoost, .undoLike].contains(act.action) ? OutgoingActivity(act, .id(uri)) : nil

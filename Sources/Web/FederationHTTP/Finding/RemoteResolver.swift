@@ -45,7 +45,7 @@ final class RemoteResolver: Sendable {
             beginRefresh(person, at: site)
             return .person(AccountName(person.name))
         case .found(.post(let note)):
-            guard let ids = await microblog.log.attempt(to: "store a remote post", { try await federation.store([note]) }) else { return .silence }
+            guard let ids = await microblog.log.attempt(to: "store a remote post", { try await microblog.inbox.store([note]) }) else { return .silence }
             return (ids.first ?? nil).map { .post($0) } ?? .nothing
         case .nothing: return .nothing
         case .silence, .fetch: return .silence
@@ -60,7 +60,7 @@ final class RemoteResolver: Sendable {
     func completeThread(around post: TupleID) async {
         guard let site = await site() else { return }
         let known = await microblog.log.attempt(to: "read a remote post") {
-            try await (uri: federation.uri(of: post, at: site), parent: federation.missingParent(of: post))
+            try await (uri: microblog.outbox.uri(of: post, at: site), parent: microblog.outbox.missingParent(of: post))
         }
         guard let uri = known?.uri, site.target(of: uri) == nil else { return }
         let parent = known?.parent
@@ -113,7 +113,7 @@ final class RemoteResolver: Sendable {
     private func fetch(_ place: ThreadResolver.Place, at site: SiteAddress) async -> Bool {
         switch await client.find(ThreadResolver(place, now: microblog.clock.now), at: site) {
         case .found(let notes):
-            if !notes.isEmpty { await microblog.log.attempt(to: "store a remote post") { try await federation.store(notes) } }
+            if !notes.isEmpty { await microblog.log.attempt(to: "store a remote post") { try await microblog.inbox.store(notes) } }
             return true
         case .nothing: return true
         case .silence, .fetch: return false

@@ -110,7 +110,7 @@ extension FederationHTTP {
         case .apply(let act):
             let host = act.person.host
             do throws(APIError) { try limits.count(limit(of: act), of: host) } catch { return .failure(error) }
-            await microblog.federation.hear(from: host)
+            await microblog.outbox.hear(from: host)
             guard case .done = await received.apply(act) else { return .failure(Self.later) }
             if case .post(let note, answers: nil) = act.deed, let parent = note.inReplyTo,
                 microblog.federation.isFollowed(act.person.name)

@@ -5,17 +5,17 @@ import Microblog
 actor ReceivedActivities {
     private static let limit = 1_000
 
-    private let federation: FederationService
+    private let inbox: InboxService
     /// The activities that are being applied, or were applied a short time ago, by their digests.
-    private var tasks: [[UInt8]: Task<FederationService.Outcome, Never>] = [:]
+    private var tasks: [[UInt8]: Task<InboxService.Outcome, Never>] = [:]
     private var order: [[UInt8]] = []
 
-    init(_ federation: FederationService) { self.federation = federation }
+    init(_ inbox: InboxService) { self.inbox = inbox }
 
     /// Goes on to the end, even if the other server hangs up.
-    func apply(_ act: VerifiedActivity) async -> FederationService.Outcome {
+    func apply(_ act: VerifiedActivity) async -> InboxService.Outcome {
         if let known = tasks[act.digest] { return await known.value }
-        let task = Task { [federation] in await federation.apply(act) }
+        let task = Task { [inbox] in await inbox.apply(act) }
         tasks[act.digest] = task
         order.append(act.digest)
         if order.count > Self.limit { tasks[order.removeFirst()] = nil }

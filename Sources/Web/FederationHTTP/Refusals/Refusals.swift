@@ -21,7 +21,7 @@ final class Refusals: Sendable {
     /// Names of hosts that are remembered until the next write. Forged requests can name any number of hosts.
     private static let limit = 500
 
-    private let federation: FederationService
+    private let federationAdmin: FederationAdmin
     private let log: FailureLog
     private let clock: ClusterClock
     private let counts = Mutex<[Key: Count]>([:])
@@ -29,7 +29,7 @@ final class Refusals: Sendable {
     private let source: AsyncStream<Void>.Continuation
 
     init(_ microblog: Microblog, pause: Duration) {
-        (federation, clock, self.pause) = (microblog.federation, microblog.clock, pause)
+        (federationAdmin, clock, self.pause) = (microblog.federationAdmin, microblog.clock, pause)
         log = microblog.log
         (signals, source) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
@@ -67,7 +67,7 @@ final class Refusals: Sendable {
             RefusalRecord(host: key.host, reason: key.reason.rawValue, count: count.count, latest: count.latest)
         }
         guard !records.isEmpty else { return }
-        if await log.attempt(to: "record refused requests", { try await federation.add(records) }) != nil { return }
+        if await log.attempt(to: "record refused requests", { try await federationAdmin.add(records) }) != nil { return }
         // The cluster may have no leader now.
         for (key, count) in taken { note(key.host, key.reason, count: count.count, at: count.latest) }
     }

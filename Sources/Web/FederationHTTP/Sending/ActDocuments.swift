@@ -33,12 +33,12 @@ actor ActDocuments {
 
     /// Other servers accept a post once. If the document lacked somebody there, they would never learn of the mention.
     private func waitForMentions(in act: OutboxEntry) async throws {
-        let (federation, post) = (documents.microblog.federation, TupleID(act.object))
+        let (outbox, post) = (documents.microblog.outbox, TupleID(act.object))
         let end = TupleID(act.id).milliseconds + Self.timeout
         guard [.post, .edit].contains(act.action), act.to.isEmpty, documents.microblog.clock.now < end,
-            try await federation.publicPost(post, isSent: true) != nil
+            try await outbox.publicPost(post, isSent: true) != nil
         else { return }
-        for _ in 0..<30 where documents.microblog.clock.now < end && !federation.unknownPeople(in: post).isEmpty {
+        for _ in 0..<30 where documents.microblog.clock.now < end && !outbox.unknownPeople(in: post).isEmpty {
             // Another server may find them, too, so no task here tells when they are known.
             try await Task.sleep(for: .milliseconds(100))
         }

@@ -31,7 +31,7 @@ final class DeliveryRound: Sendable {
     /// How long nothing may happen before that. Further posts may follow, and the news of a server that is back may come a moment later.
     private static let quiet = Duration.seconds(1)
 
-    private let federation: FederationService
+    private let outbox: OutboxService
     private let log: FailureLog
     private let clock: ClusterClock
     private let claim: Claim
@@ -46,7 +46,7 @@ final class DeliveryRound: Sendable {
         _ microblog: Microblog, _ claim: Claim, since claimed: ContinuousClock.Instant, _ runner: DeliveryWorker,
         hear: @escaping @Sendable (OutboxEntry) -> Void
     ) {
-        (federation, clock) = (microblog.federation, microblog.clock)
+        (outbox, clock) = (microblog.outbox, microblog.clock)
         log = microblog.log
         (self.claim, self.claimed) = (claim, claimed)
         (self.runner, self.hear) = (runner, hear)
@@ -65,7 +65,7 @@ final class DeliveryRound: Sendable {
 
     private func work() async -> End {
         // After a long silence, there may be much to read.
-        let known = await claim.extended(by: Self.lease) { await log.attempt(to: "read the outbox") { try await federation.outgoing() } }
+        let known = await claim.extended(by: Self.lease) { await log.attempt(to: "read the outbox") { try await outbox.outgoing() } }
         guard let known else { return .lost }
         var confirmed = claimed
         if .now - claimed >= Self.renewal {
@@ -90,8 +90,8 @@ final class DeliveryRound: Sendable {
                     }
                 }
                 if let steps = record(&state) {
-                    group.addTask { [events, federation, claim, log] in
-                        let isOurs = await log.attempt(to: "record deliveries") { try await federation.record(steps, under: claim) }
+                    group.addTask { [events, outbox, claim, log] in
+                        let isOurs = await log.attempt(to: "record deliveries") { try await outbox.record(steps, under: claim) }
                         events.add(.recorded(isOurs: isOurs))
                     }
                 } else if let end = await end(&state) {
@@ -131,7 +131,7 @@ final class DeliveryRound: Sendable {
 
     private func begin(_ state: inout State) -> [DeliveryScheduler.DeliveryTask] {
         guard state.ending == nil, !state.isUnrecorded else { return [] }
-        for task in state.scheduler.begin(at: clock.now, federation) {
+        for task in state.scheduler.begin(at: clock.now, outbox) {
             if runner.turns.isPrompt(task.host) {
                 state.waiting.prompt.append(task)
             } else {
@@ -178,12 +178,12 @@ final class DeliveryRound: Sendable {
             return .unreachable
         }
         guard state.inFlight == 0, now - state.latest >= Self.quiet,
-            state.scheduler.nextTime(federation).map({ $0 > clock.now + Self.near }) ?? true
+            state.scheduler.nextTime(outbox).map({ $0 > clock.now + Self.near }) ?? true
         else {
             return nil
         }
-        let steps = state.scheduler.settle(federation)
-        let isOurs = await log.attempt(to: "record deliveries") { try await federation.record(steps, under: claim) }
+        let steps = state.scheduler.settle(outbox)
+        let isOurs = await log.attempt(to: "record deliveries") { try await outbox.record(steps, under: claim) }
         guard isOurs == true else { return .lost }
         await log.attempt(to: "release a claim") { try await claim.release() }
         return .settled

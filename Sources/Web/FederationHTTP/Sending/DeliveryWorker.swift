@@ -35,7 +35,7 @@ struct DeliveryWorker: Sendable {
     func run(_ task: DeliveryScheduler.DeliveryTask) async -> DeliveryScheduler.Outcome {
         switch task {
         case .deliver(let act, let host): await deliver(act, to: host)
-        case .refresh(let act, let host): await refresh(federation.addressees(of: act, at: host))
+        case .refresh(let act, let host): await refresh(microblog.outbox.addressees(of: act, at: host))
         }
     }
 
@@ -45,7 +45,7 @@ struct DeliveryWorker: Sendable {
         let signed: (document: [UInt8], signer: RequestSigner)?
         // The reason is not the other server, so its later acts need not wait.
         do { signed = try await prepare(act) } catch { return .answered(status: 500) }
-        let people = federation.addressees(of: act, at: host)
+        let people = microblog.outbox.addressees(of: act, at: host)
         let inboxes = Set(people.map { $0.sharedInbox ?? $0.inbox }).compactMap { OutgoingURL(written: $0) }
             .filter { !federation.isBlocked(host: $0.host) }
         guard let (document, signer) = signed, !inboxes.isEmpty else { return .nothing }

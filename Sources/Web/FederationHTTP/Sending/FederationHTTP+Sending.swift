@@ -27,7 +27,7 @@ extension FederationHTTP {
                 switch microblog.federation.state(in: await place()) {
                 case .on(let site), .ending(let site):
                     problem = nil
-                    await microblog.federation.waitForWork()
+                    await microblog.outbox.waitForWork()
                     if !Task.isCancelled { await send(at: site, mentions) }
                 case .paused(let reason):
                     if reason != problem, reason != .starting { report(reason) }
@@ -41,17 +41,17 @@ extension FederationHTTP {
     }
 
     private func report(_ problem: FederationProblem) {
-        logger.warning("this server does not federate: \(FederationService.sentence(for: problem))")
+        logger.warning("this server does not federate: \(FederationAdmin.sentence(for: problem))")
     }
 
     /// Returns when a server has done the work.
     private func send(at site: SiteAddress, _ mentions: MentionSearch) async {
-        let (federation, claim) = (microblog.federation, microblog.federation.claimToSend)
+        let (outbox, claim) = (microblog.outbox, microblog.outbox.claimToSend)
         var isCutOff = false
         let servers = await turn(microblog.clock.now / Self.hour)
         await claim.whenFree(after: servers, every: times.turn, within: Self.timeout) {
             do {
-                guard try await federation.hasWork(at: microblog.clock.now) else { return true }
+                guard try await outbox.hasWork(at: microblog.clock.now) else { return true }
                 let now = ContinuousClock.now
                 guard try await claim.take(for: DeliveryRound.lease) else { return false }
                 isCutOff = await send(at: site, claim, since: now, mentions) == .unreachable

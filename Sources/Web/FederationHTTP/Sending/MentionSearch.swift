@@ -71,7 +71,7 @@ final class MentionSearch: Sendable {
     }
 
     private func unknownPeople(in post: Post) -> [AccountName] {
-        microblog.federation.unknownPeople(in: TupleID(post.act.object)).prefix(DeliveryLimits.mentions).filter { _ in
+        microblog.outbox.unknownPeople(in: TupleID(post.act.object)).prefix(DeliveryLimits.mentions).filter { _ in
             (try? limits.count(.mention, of: post.act.person)) != nil
         }
     }

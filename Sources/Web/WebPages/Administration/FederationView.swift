@@ -102,7 +102,7 @@ struct FederationView: FramedView {
         (self.frame, self.tabs, self.token, self.problem) = (frame, tabs, token, problem)
         isOn = overview.setting?.state == .on
         isKnown = overview.setting != nil
-        problems = overview.problems.map { say(FederationService.sentence(for: $0)) }
+        problems = overview.problems.map { say(FederationAdmin.sentence(for: $0)) }
         let interruption = overview.isPaused ? say("Paused") : say("Interrupted")
         heading = isOn ? problems.isEmpty ? say("On") : interruption : say("Off")
         canTurnOn = overview.problems.allSatisfy { $0 == .copy }
@@ -114,8 +114,8 @@ struct FederationView: FramedView {
         isOn = isOn && !isCopy
         followers = say.number(overview.followers)
         waiting =
-            overview.waiting < FederationService.countedActs
-            ? say.number(overview.waiting) : say.number(FederationService.countedActs) + "+"
+            overview.waiting < FederationAdmin.countedActs
+            ? say.number(overview.waiting) : say.number(FederationAdmin.countedActs) + "+"
         late = overview.late > 0 ? say("refused for now, and tried again: \(overview.late)") : nil
         silent = overview.silent.prefix(Self.shownHosts).map { record in
             Silent(
@@ -125,7 +125,7 @@ struct FederationView: FramedView {
         refused = overview.refused.prefix(Self.shownRefusals).map { record in
             Refused(
                 host: record.host.isEmpty ? say("Other servers") : String(record.host.prefix(255)),
-                reason: say(FederationService.sentence(forRefusal: String(record.reason.prefix(100)))),
+                reason: say(FederationAdmin.sentence(forRefusal: String(record.reason.prefix(100)))),
                 count: say.number(record.count), latest: say.time(record.latest, now: now))
         }
         (hasSilent, hasRefused) = (!silent.isEmpty, !refused.isEmpty)

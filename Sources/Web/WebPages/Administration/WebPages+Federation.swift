@@ -27,16 +27,16 @@ extension WebPages {
         on("on") { user, form, say in
             let members = await cluster.snapshot().members.map(\.name)
             // Only the first form has this choice.
-            try await microblog.federation.turnOn(
+            try await microblog.federationAdmin.turnOn(
                 by: user, among: members, isOnlyForAllowed: form["allowed"].map { $0 == "yes" })
             return say("Federation is on. Other servers can find people here within a minute.")
         }
         on("off") { user, _, say in
-            try await microblog.federation.turnOff(by: user)
+            try await microblog.federationAdmin.turnOff(by: user)
             return say("Federation is off. The servers of your followers are being told.")
         }
         on("settings") { user, form, say in
-            try await microblog.federation.changeSetting(by: .user(user)) { setting in
+            try await microblog.federationAdmin.changeSetting(by: .user(user)) { setting in
                 setting.isOnlyForAllowed = form["allowed"] == "yes"
                 setting.needsSignatures = form["signatures"] == "yes"
                 setting.publishesRules = form["published"] == "yes"
@@ -44,7 +44,7 @@ extension WebPages {
             return say("Saved")
         }
         on("try") { user, form, say in
-            try await microblog.federation.tryNow(form["host"] ?? "", by: .user(user))
+            try await microblog.federationAdmin.tryNow(form["host"] ?? "", by: .user(user))
             return say("The server is being tried again. It stays on this list until it answers.")
         }
         routes.on(.post, "\(path)/block") { context in
@@ -54,7 +54,7 @@ extension WebPages {
                 if let question = try await question(before: form, viewer, user) {
                     throw ResponseInstead(show(question))
                 }
-                let rule = try await microblog.federation.change(host, Self.change(form), by: .user(user)).rule
+                let rule = try await microblog.federationAdmin.change(host, Self.change(form), by: .user(user)).rule
                 return rule.kind == .block
                     ? say("Blocked. Everything from there is being deleted here.")
                     : say("The rule for \(rule.host) is saved.")
@@ -62,11 +62,11 @@ extension WebPages {
         }
         on("unblock") { user, form, say in
             let host = form["host"] ?? ""
-            try await microblog.federation.removeRule(for: host, by: user)
+            try await microblog.federationAdmin.removeRule(for: host, by: user)
             return say("There is no rule for \(String(host.prefix(255))) any more.")
         }
         on("import/apply") { user, form, say in
-            try await microblog.federation.applyImport(form["id"] ?? "", by: .user(user))
+            try await microblog.federationAdmin.applyImport(form["id"] ?? "", by: .user(user))
             return say("The rules are in force.")
         }
         addRuleLists(to: &routes)
@@ -81,7 +81,7 @@ extension WebPages {
     private func federationPage(
         _ query: [String: String], _ viewer: Viewer, _ outcome: FormOutcome
     ) async throws -> Response {
-        let (say, service, sought) = (viewer.say, microblog.federation, String((query["q"] ?? "").prefix(255)))
+        let (say, service, sought) = (viewer.say, microblog.federationAdmin, String((query["q"] ?? "").prefix(255)))
         let overview = try await service.overview(among: await cluster.snapshot().members.map(\.name))
         let list = service.rules(like: sought, after: query["after"] ?? "", limit: Self.rulesPerPage)
         var edited: HostRule?
@@ -101,7 +101,7 @@ extension WebPages {
     func suspend(
         elsewhere name: AccountName, _ isSuspended: Bool, by user: SignedInUser, _ form: Parameters, _ say: Language
     ) async throws -> FlashMessage {
-        try await microblog.federation.suspend(name, isSuspended, reason: form["reason"] ?? "", by: user)
+        try await microblog.federationAdmin.suspend(name, isSuspended, reason: form["reason"] ?? "", by: user)
         return FlashMessage(
             isSuspended
                 ? say("Blocked. Everything from there is being deleted here.")

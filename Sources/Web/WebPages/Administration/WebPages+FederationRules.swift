@@ -24,7 +24,7 @@ extension WebPages {
         }
         onPage(&routes, "\(path)/rules.csv", needs: .admin) { context, _, _ in
             let isForAllowed = try context.query(allowing: "allowed")["allowed"] == "yes"
-            let rules = microblog.federation.rules(limit: .max).rules.map(\.rule)
+            let rules = microblog.federationAdmin.rules(limit: .max).rules.map(\.rule)
             let name = isForAllowed ? "domain_allows.csv" : "domain_blocks.csv"
             return Response(
                 status: .ok,
@@ -54,7 +54,7 @@ extension WebPages {
         let host = (form["host"] ?? "").trimmed
         guard form["asks"] == "yes", isFederated, Self.change(form).kind == .block, !host.isEmpty else { return nil }
         // An import says what it would change.
-        let found = try await microblog.federation.prepareImport("#domain\n\(host)\n", by: .user(user))
+        let found = try await microblog.federationAdmin.prepareImport("#domain\n\(host)\n", by: .user(user))
         guard !found.people.isEmpty else { return nil }
         let (say, path) = (viewer.say, AdminPage.federation.rawValue)
         let sent = ["host", "kind", "shown", "pictures", "reports", "comment"].compactMap { name in
@@ -88,7 +88,7 @@ extension WebPages {
             throw BlogError(.invalid, "This file is no text in UTF-8. Save it as “CSV UTF-8”, and choose it again.")
         }
         let isWeakening = sent["weaker"] == "yes"
-        let found = try await microblog.federation.prepareImport(
+        let found = try await microblog.federationAdmin.prepareImport(
             text, usual: sent["usual"].flatMap(HostRule.Kind.init) ?? .block, isWeakening: isWeakening,
             by: .user(user))
         var page = await importForm(viewer)

@@ -83,7 +83,7 @@ extension WebPages {
         let view = OverviewView(
             frame: await frame(say("Administration"), at: "/admin", viewer), tabs: adminTabs(.overview, viewer),
             token: viewer.formToken, problem: outcome.problem,
-            interruption: interruption.map { say(FederationService.sentence(for: $0)) }, hasSteps: !steps.isEmpty,
+            interruption: interruption.map { say(FederationAdmin.sentence(for: $0)) }, hasSteps: !steps.isEmpty,
             steps: steps.map { OverviewView.Step($0, servers: status.members.count, say) }, lines: lines)
         return page(view, template: "admin", status: outcome.status)
     }

@@ -43,7 +43,7 @@ extension WebPages {
         } catch let problem as BlogError where problem.kind == .notFound && viewer.user == nil && viewer.isFederated {
             let federation = microblog.federation
             guard let site = federation.setting.flatMap({ SiteAddress($0.address) }),
-                let id = try await federation.uri(of: post, at: site), id.hasPrefix("https://"),
+                let id = try await microblog.outbox.uri(of: post, at: site), id.hasPrefix("https://"),
                 site.target(of: id) == nil, federation.post(uri: id)?.isForAll == true
             else { throw problem }
             throw ResponseInstead(.redirect(id))
@@ -102,7 +102,7 @@ extension WebPages {
         guard viewer.isFederated, viewer.user?.name == author.name else { return nil }
         let (written, now) = (microblog.clock.time(of: id), microblog.clock.now)
         guard written + Self.searchMilliseconds < now, now < written + Self.noticeMilliseconds else { return nil }
-        let names = microblog.federation.unreachedPeople(in: id).map { "@\($0)" }
+        let names = microblog.outbox.unreachedPeople(in: id).map { "@\($0)" }
         return names.isEmpty ? nil : viewer.say("Not sent to \(names.joined(separator: ", ")): nobody was found there.")
     }
 

@@ -14,6 +14,10 @@ struct FederatedMicroblog {
     let bob: SignedInUser
     var blog: Microblog { test.microblog }
     var federation: FederationService { blog.federation }
+    var inbox: InboxService { blog.inbox }
+    var outbox: OutboxService { blog.outbox }
+    var federationAdmin: FederationAdmin { blog.federationAdmin }
+    var federationMaintenance: FederationMaintenance { blog.federationMaintenance }
 
     /// Gives the body the people of `TestMicroblog`, with federation turned on.
     static func use(memoryLimit: UInt64 = 0, _ body: (FederatedMicroblog) async throws -> Void) async throws {
@@ -21,8 +25,8 @@ struct FederatedMicroblog {
             let site = FederatedMicroblog(
                 test: test, alice: try await test.signIn("alice"), bob: try await test.signIn("bob"))
             try await site.prepare()
-            try await site.federation.turnOn(by: site.alice)
-            try await site.federation.runMaintenance()
+            try await site.federationAdmin.turnOn(by: site.alice)
+            try await site.federationMaintenance.runMaintenance()
             try await body(site)
         }
     }
@@ -68,9 +72,9 @@ struct FederatedMicroblog {
     func receive(
         _ deed: VerifiedActivity.Deed, by person: RemotePerson = person("bea"), id: String = "https://b.example/a/1",
         digest: [UInt8]? = nil
-    ) async -> FederationService.Outcome {
+    ) async -> InboxService.Outcome {
         let digest = digest ?? (0..<32).map { _ in UInt8.random(in: 0...255) }
-        return await federation.apply(VerifiedActivity(deed, by: person, id: id, digest: digest))
+        return await inbox.apply(VerifiedActivity(deed, by: person, id: id, digest: digest))
     }
 
     /// A note as another server sends it.

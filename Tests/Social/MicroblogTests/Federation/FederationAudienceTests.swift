@@ -31,7 +31,7 @@ struct FederationAudienceTests {
             try await approve(true, site, as: site.bob)
             _ = try await site.takeActs()
             try await site.blog.posts.edit(secret, "@bea@bea.example once more", PostDetails(), as: site.bob)
-            #expect(try await site.federation.publicPost(secret, isSent: true) == nil)
+            #expect(try await site.outbox.publicPost(secret, isSent: true) == nil)
             #expect(!site.federation.mayRead(secret.rawValue, "bea@bea.example"))
             try await site.blog.posts.delete(secret, as: site.bob)
             #expect(try await site.takeActs().isEmpty)
@@ -49,39 +49,39 @@ struct FederationAudienceTests {
                 .undo(.follow("bob"), id: "x"), by: Site.person("former", at: "former.example"))
             try await blog.relationships.removeFollower("removed@removed.example", as: site.bob)
             try await blog.relationships.relate("blocked@blocked.example", .block, true, as: site.bob)
-            try await federation.set(HostRule(.block, "hostile.example"), by: site.alice)
+            try await site.federationAdmin.set(HostRule(.block, "hostile.example"), by: site.alice)
             try await federation.remember(Site.person("named", at: "named.example"))
             try await federation.remember(Site.person("other", at: "other.example"))
             _ = try await site.takeActs()
 
             let secret = try await site.post("for you, @named@named.example and @blocked@blocked.example", .private)
             let act = try #require(try await site.takeActs().first)
-            #expect(act.action == .post && federation.hosts(for: act) == ["bea.example", "named.example"])
-            #expect(federation.addressees(of: act, at: "bea.example").map(\.name) == ["bea@bea.example"])
+            #expect(act.action == .post && site.outbox.hosts(for: act) == ["bea.example", "named.example"])
+            #expect(site.outbox.addressees(of: act, at: "bea.example").map(\.name) == ["bea@bea.example"])
             let gone = ["former", "removed", "blocked", "hostile", "waiting", "other"]
             for name in gone {
-                #expect(!federation.isRecipient("\(name).example", of: act), "\(name)")
+                #expect(!site.outbox.isRecipient("\(name).example", of: act), "\(name)")
                 #expect(!federation.mayRead(secret.rawValue, "\(name)@\(name).example"), "\(name)")
             }
             #expect(federation.mayRead(secret.rawValue, "bea@bea.example"))
             #expect(federation.mayRead(secret.rawValue, "named@named.example"))
             // It is sent in full, and nobody can fetch it.
-            #expect(try await federation.publicPost(secret, isSent: false) == nil)
-            #expect(try await federation.publicPost(secret, isSent: true)?.original.post.visibility == .private)
+            #expect(try await site.outbox.publicPost(secret, isSent: false) == nil)
+            #expect(try await site.outbox.publicPost(secret, isSent: true)?.original.post.visibility == .private)
 
             // Later followers do not get it, however long a server does not answer.
             try await blog.relationships.answer(requestBy: "waiting@waiting.example", isAccepted: true, as: site.bob)
             try await follow(site, "late")
-            #expect(federation.hosts(for: act) == ["bea.example", "named.example"])
+            #expect(site.outbox.hosts(for: act) == ["bea.example", "named.example"])
             _ = try await site.takeActs()
             try await blog.posts.edit(secret, "for @other@other.example, too", PostDetails(), as: site.bob)
             let edit = try #require(try await site.takeActs().first)
-            #expect(edit.action == .edit && federation.isRecipient("other.example", of: edit))
+            #expect(edit.action == .edit && site.outbox.isRecipient("other.example", of: edit))
 
             // Nothing leaves any more once everybody can become a follower. But the deletion must.
             try await approve(false, site, as: site.bob)
-            #expect(federation.hosts(for: act).isEmpty && federation.hosts(for: edit).isEmpty)
-            #expect(try await federation.publicPost(secret, isSent: true) == nil)
+            #expect(site.outbox.hosts(for: act).isEmpty && site.outbox.hosts(for: edit).isEmpty)
+            #expect(try await site.outbox.publicPost(secret, isSent: true) == nil)
             _ = try await site.takeActs()
             try await blog.posts.delete(secret, as: site.bob)
             #expect(try await site.takeActs().map(\.action).contains(.deleting))
@@ -104,9 +104,9 @@ struct FederationAudienceTests {
             var deletion = try #require(try await site.takeActs().first { $0.action == .deleting })
             // The courier does this a minute later.
             deletion.action = .delete
-            #expect(site.federation.hosts(for: deletion) == ["bea.example", "named.example"])
+            #expect(site.outbox.hosts(for: deletion) == ["bea.example", "named.example"])
             for name in ["bea", "named", "blocked", "waiting", "other"] {
-                let isRecipient = site.federation.isRecipient("\(name).example", of: deletion)
+                let isRecipient = site.outbox.isRecipient("\(name).example", of: deletion)
                 #expect(isRecipient == ["bea", "named"].contains(name), "\(name)")
             }
         }
@@ -124,27 +124,27 @@ struct FederationAudienceTests {
 
             let secret = try await site.post("@Bea@B.example @evw@e.example hello", .direct)
             let act = try #require(try await site.takeActs().first)
-            #expect(federation.hosts(for: act) == ["b.example"] && federation.mayRead(secret.rawValue, "bea@b.example"))
+            #expect(site.outbox.hosts(for: act) == ["b.example"] && federation.mayRead(secret.rawValue, "bea@b.example"))
             #expect(!federation.mayRead(secret.rawValue, "fan@fan.example"))
-            #expect(federation.unknownPeople(in: secret) == ["evw@e.example"])
+            #expect(site.outbox.unknownPeople(in: secret) == ["evw@e.example"])
             // The name was wrong. Its owner must not get the post, even if the search for them ends only now.
             try await site.blog.posts.edit(secret, "@bea@b.example @eve@e.example hello", PostDetails(), as: site.bob)
             let edit = try #require(try await site.takeActs().first)
-            #expect(federation.unknownPeople(in: secret) == ["eve@e.example"])
+            #expect(site.outbox.unknownPeople(in: secret) == ["eve@e.example"])
             try await federation.remember(Site.person("evw", at: "e.example"), telling: act)
-            for wrong in try await site.takeActs() { #expect(federation.hosts(for: wrong).isEmpty) }
+            for wrong in try await site.takeActs() { #expect(site.outbox.hosts(for: wrong).isEmpty) }
             #expect(!federation.mayRead(secret.rawValue, "evw@e.example"))
             try await federation.remember(Site.person("eve", at: "e.example"), telling: edit)
             let more = try #require(try await site.takeActs().first)
-            #expect(federation.hosts(for: more) == ["e.example"])
-            #expect(federation.addressees(of: more, at: "e.example").map(\.name) == ["eve@e.example"])
+            #expect(site.outbox.hosts(for: more) == ["e.example"])
+            #expect(site.outbox.addressees(of: more, at: "e.example").map(\.name) == ["eve@e.example"])
             #expect(federation.mayRead(secret.rawValue, "eve@e.example"))
 
             // Programs can write acts about posts of others.
             var forged = OutboxEntry(.post, by: "mallory", id: more.id + 1, object: secret.rawValue)
-            #expect(federation.hosts(for: forged).isEmpty)
+            #expect(site.outbox.hosts(for: forged).isEmpty)
             (forged.isByServer, forged.to) = (true, ["fan@fan.example"])
-            #expect(federation.hosts(for: forged).isEmpty)
+            #expect(site.outbox.hosts(for: forged).isEmpty)
         }
     }
 
@@ -163,7 +163,7 @@ struct FederationAudienceTests {
             var deletion = try #require(try await site.takeActs().first)
             // The sender does this after a minute.
             deletion.action = .delete
-            #expect(federation.hosts(for: deletion) == ["b.example"])
+            #expect(site.outbox.hosts(for: deletion) == ["b.example"])
         }
     }
 
@@ -173,8 +173,8 @@ struct FederationAudienceTests {
             let site = Site(test: test, alice: try await test.signIn("alice"), bob: try await test.signIn("bob"))
             let secret = try await site.post("@carol, do you trust @bea@b.example?", .direct)
             try await site.prepare()
-            try await site.federation.turnOn(by: site.alice)
-            try await site.federation.runMaintenance()
+            try await site.federationAdmin.turnOn(by: site.alice)
+            try await site.federationMaintenance.runMaintenance()
             try await site.federation.remember(Site.person("bea"))
             let posts = site.blog.posts
             try await posts.edit(secret, "@carol, did you trust @bea@b.example?", PostDetails(), as: site.bob)
@@ -182,7 +182,7 @@ struct FederationAudienceTests {
             try await posts.edit(secret, "@carol, did you trust them?", PostDetails(), as: site.bob)
             try await posts.edit(secret, "@carol and @bea@b.example, hello!", PostDetails(), as: site.bob)
             let edit = try #require(try await site.takeActs().first)
-            #expect(site.federation.hosts(for: edit) == ["b.example"])
+            #expect(site.outbox.hosts(for: edit) == ["b.example"])
         }
     }
 
@@ -199,8 +199,8 @@ struct FederationAudienceTests {
                 var draft = Draft(message: "@bea@bea.example", topic: "board")
                 draft.visibility = visibility
                 let secret = try await site.blog.posts.post(draft, as: site.bob)
-                #expect(try await site.federation.publicPost(secret, isSent: true) == nil)
-                #expect(site.federation.unknownPeople(in: secret).isEmpty)
+                #expect(try await site.outbox.publicPost(secret, isSent: true) == nil)
+                #expect(site.outbox.unknownPeople(in: secret).isEmpty)
                 try await site.blog.posts.delete(secret, as: site.bob)
             }
             #expect(try await site.takeActs().isEmpty)
@@ -253,7 +253,7 @@ struct FederationAudienceTests {
                 _ = try await site.takeActs()
                 let reply = try await site.post("me too", .private, answers: post)
                 let act = try #require(try await site.takeActs().first)
-                #expect(act.action == .post && site.federation.hosts(for: act) == ["b.example"])
+                #expect(act.action == .post && site.outbox.hosts(for: act) == ["b.example"])
                 let visibility = try await site.blog.timelines.status(reply, for: "bob").original.post.visibility
                 #expect(visibility == (isApproving ? .private : .direct))
             }

@@ -49,8 +49,8 @@ struct FederationDeedTests {
             }
             secrets.append(try await site.blog.posts.post(Draft(message: "x", topic: "board"), as: site.bob))
             for secret in secrets {
-                #expect(try await site.federation.publicPost(secret, isSent: false) == nil)
-                #expect(try await site.federation.uri(of: secret, at: address) == nil)
+                #expect(try await site.outbox.publicPost(secret, isSent: false) == nil)
+                #expect(try await site.outbox.uri(of: secret, at: address) == nil)
                 try await site.blog.posts.edit(secret, "@alice again", PostDetails(), as: site.bob)
             }
             // Readers of a private topic can boost its posts.
@@ -59,8 +59,8 @@ struct FederationDeedTests {
             var draft = Draft(message: "from my archive")
             draft.written = 1_700_000_000_000
             let imported = try await site.blog.posts.post(draft, as: site.bob)
-            #expect(try await site.federation.publicPost(imported, isSent: true) == nil)
-            #expect(try await site.federation.publicPost(imported, isSent: false) != nil)
+            #expect(try await site.outbox.publicPost(imported, isSent: true) == nil)
+            #expect(try await site.outbox.publicPost(imported, isSent: false) != nil)
             let raw = Post.tuple(user: "bob", topic: "tea", message: "raw")
             _ = try await site.test.raw("bob").write(raw, to: BlogSpaces.posts, key: nil)
             #expect(try await site.takeActs().isEmpty)
@@ -85,7 +85,7 @@ struct FederationDeedTests {
             #expect(acts.allSatisfy { $0.post == answer.id && $0.person == "alice" && $0.object > answer.id })
             // An undone activity names the same tuple.
             #expect(acts[0].object == acts[1].object && acts[2].object == acts[3].object)
-            #expect(site.federation.hosts(for: acts[0]) == ["b.example"])
+            #expect(site.outbox.hosts(for: acts[0]) == ["b.example"])
         }
     }
 
@@ -108,7 +108,7 @@ struct FederationDeedTests {
             // The follow is gone, and that server still learns why.
             #expect(!site.federation.isLinked("bea@b.example"))
             let last = try #require(acts.last)
-            #expect(site.federation.hosts(for: last) == ["b.example"])
+            #expect(site.outbox.hosts(for: last) == ["b.example"])
         }
     }
 

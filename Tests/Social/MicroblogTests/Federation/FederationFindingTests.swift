@@ -35,7 +35,7 @@ struct FederationFindingTests {
             try await federation.remember(Site.person("bea"))
             var note = try Site.note("hi")
             note.url = "https://b.example/@bea/1"
-            let stored = try await federation.store([FetchedNote(note, by: Site.person("bea"))])
+            let stored = try await site.inbox.store([FetchedNote(note, by: Site.person("bea"))])
             let post = try #require(stored.first ?? nil)
             for text in ["@Bea@b.example", "https://b.example/bea", "https://b.example/@bea"] {
                 #expect(try await federation.find(text, by: site.bob) == .person("bea@b.example"), "\(text)")
@@ -55,7 +55,7 @@ struct FederationFindingTests {
     func problems() async throws {
         try await Site.use { site in
             let federation = site.federation
-            try await federation.set(HostRule(.block, "spam.example"), by: site.alice)
+            try await site.federationAdmin.set(HostRule(.block, "spam.example"), by: site.alice)
             let finder = Finder(.person("cy@c.example"))
             federation.use(finder)
             for text in ["@eve@spam.example", "https://www.spam.example/@eve"] {
@@ -76,7 +76,7 @@ struct FederationFindingTests {
                 federation.use(Finder(answer))
                 await expectProblem(kind) { _ = try await federation.find("@dan@d.example", by: site.alice) }
             }
-            try await federation.turnOff(by: site.alice)
+            try await site.federationAdmin.turnOff(by: site.alice)
             #expect(try await federation.find("@cy@c.example", by: site.alice) == nil)
         }
     }

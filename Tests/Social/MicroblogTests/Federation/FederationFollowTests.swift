@@ -22,7 +22,7 @@ struct FederationFollowTests {
             for _ in 1...2 { try await relationships.relate(bea, .follow, true, as: site.bob) }
             let follow = try #require(try await site.takeActs().first)
             #expect(follow.action == .follow && follow.to == [bea.text] && follow.person == "bob" && follow.object > 0)
-            #expect(site.federation.hosts(for: follow) == ["b.example"])
+            #expect(site.outbox.hosts(for: follow) == ["b.example"])
             #expect(relationships.relationship(of: "bob", to: bea).hasAsked && site.federation.isLinked(bea.text))
             #expect(site.federation.hasAsked("bob", toFollow: bea.text) && site.federation.isFollowed(bea.text))
             #expect(!site.federation.hasAsked("alice", toFollow: bea.text))
@@ -56,11 +56,11 @@ struct FederationFollowTests {
             #expect(try await site.takeActs().isEmpty && site.blog.accounts.counts(of: "bob").followers == 0)
             _ = try await site.post("hello")
             let post = try #require(try await site.takeActs().first)
-            #expect(site.federation.hosts(for: post).isEmpty)
+            #expect(site.outbox.hosts(for: post).isEmpty)
             try await site.blog.relationships.answer(requestBy: "bea@b.example", isAccepted: true, as: site.bob)
             let accept = try #require(try await site.takeActs().first)
             #expect(accept.action == .accept && accept.uri == "https://b.example/f/2" && accept.to == ["bea@b.example"])
-            #expect(site.federation.hosts(for: post).isEmpty, "a post from before the answer")
+            #expect(site.outbox.hosts(for: post).isEmpty, "a post from before the answer")
             await site.receive(.follow("bob"), id: "https://b.example/f/3")
             #expect(try await site.takeActs().map(\.action) == [.accept], "who is a follower is accepted again")
             await site.receive(.undo(.follow("bob"), id: "https://b.example/f/3"))
@@ -83,7 +83,7 @@ struct FederationFollowTests {
             _ = try await site.takeActs()
             try await approve(false, site)
             await site.receive(.follow("bob"), by: Site.person("late"), id: "https://b.example/f/9")
-            try? await site.federation.runMaintenance()
+            try? await site.federationMaintenance.runMaintenance()
             var accepted: [OutboxEntry] = []
             // The servers may also do this by themselves meanwhile.
             try await eventually("both are accepted") {
@@ -120,7 +120,7 @@ struct FederationFollowTests {
             #expect(site.blog.accounts.counts(of: "bob").followers == 1)
             ben.name = "bea@b.example"
             try await site.federation.remember(ben)
-            try await site.federation.runMaintenance()
+            try await site.federationMaintenance.runMaintenance()
             let named = RemotePerson.template(name: ben.name)
             let people = try await site.blog.database.readAll(named, from: FederationSpaces.people)
             #expect(people.compactMap { RemotePerson($0.tuple.fields)?.id } == [ben.id])

@@ -17,10 +17,10 @@ struct FederationLoadTests {
             note.inReplyTo = "\(Site.address)/posts/\(answered.id)"
             try await site.test.following(other, store) {
                 store.gate.open(false)
-                _ = try await site.federation.store([FetchedNote(note, by: bea)])
+                _ = try await site.inbox.store([FetchedNote(note, by: bea)])
                 store.gate.closeUntilAwaited()
                 let act = VerifiedActivity(.post(note, answers: answered), by: bea, id: note.id, digest: [1])
-                #expect(await other.federation.apply(act) == .done)
+                #expect(await other.inbox.apply(act) == .done)
                 try await eventually("the reply is news") { site.federation.post(uri: note.id)?.isFetched == false }
             }
         }

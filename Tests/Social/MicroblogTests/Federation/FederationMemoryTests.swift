@@ -20,7 +20,7 @@ struct FederationMemoryTests {
             for number in 1...100 { #expect(await site.receive(try answer(number, to: post)) == .done) }
             let quarter = Int(try await site.blog.database.server.memory().shared / 4)
             #expect(site.blog.index.read(\.federation.posts.memory) > quarter)
-            try await site.federation.runMaintenance()
+            try await site.federationMaintenance.runMaintenance()
             try await eventually("old posts are gone") { site.blog.index.read(\.federation.posts.memory) <= quarter }
             #expect(site.blog.index.read(\.federation.posts.memory) > quarter * 9 / 10)
             #expect(site.federation.post(uri: "https://b.example/p/1") == nil)
@@ -40,7 +40,7 @@ struct FederationMemoryTests {
                 #expect(await site.receive(deed) == .later)
             }
             let fetched = FetchedNote(try Site.note("x", id: "https://b.example/p/3"), by: Site.person("bea"))
-            #expect(try await site.federation.store([fetched]) == [nil])
+            #expect(try await site.inbox.store([fetched]) == [nil])
             _ = try await site.post("people here go on")
             #expect(await site.receive(.delete(uri: "https://b.example/p/1")) == .done)
             #expect(site.federation.post(uri: "https://b.example/p/1") == nil)

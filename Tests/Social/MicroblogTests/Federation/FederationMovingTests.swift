@@ -10,7 +10,7 @@ struct FederationMovingTests {
     /// Does the chores until the condition holds. The servers may also do them by themselves meanwhile.
     private func eventuallyMoved(_ site: FederatedMicroblog, _ condition: () -> Bool) async throws {
         try await eventually("the follows are moved") {
-            try? await site.federation.runMaintenance()
+            try? await site.federationMaintenance.runMaintenance()
             return condition()
         }
     }
@@ -30,7 +30,7 @@ struct FederationMovingTests {
 
             // Without the alias, anybody could take over the followers.
             await site.receive(.move(to: .here("bob")), by: old)
-            try await site.federation.runMaintenance()
+            try await site.federationMaintenance.runMaintenance()
             #expect(blog.accounts.counts(of: "bob").followers == 0)
 
             try await site.federation.addAlias("@bob@old.example", as: site.bob)
@@ -67,7 +67,7 @@ struct FederationMovingTests {
             }
             let acts = try await site.takeActs()
             #expect(acts.map(\.action) == [.undoFollow, .follow])
-            #expect(acts.map { site.federation.hosts(for: $0) } == [["b.example"], ["new.example"]])
+            #expect(acts.map { site.outbox.hosts(for: $0) } == [["b.example"], ["new.example"]])
         }
     }
 
@@ -122,7 +122,7 @@ struct FederationMovingTests {
             }
             let acts = try await site.takeActs()
             #expect(acts.map(\.action) == [.profile, .move, .follow] && acts[1].object > 0)
-            #expect(site.federation.hosts(for: acts[1]) == ["b.example"])
+            #expect(site.outbox.hosts(for: acts[1]) == ["b.example"])
             try await site.federation.cancelMove(as: site.bob)
             #expect(site.federation.moving(of: "bob") == MovingState())
             #expect(try await site.takeActs().map(\.action) == [.profile])
@@ -137,7 +137,7 @@ struct FederationMovingTests {
             for person in [one, two] { try await site.federation.remember(person) }
             try await site.blog.relationships.relate("one@b.example", .follow, true, as: site.bob)
             _ = try await site.takeActs()
-            try await site.federation.runMaintenance()
+            try await site.federationMaintenance.runMaintenance()
             #expect(try await site.takeActs().isEmpty)
         }
     }

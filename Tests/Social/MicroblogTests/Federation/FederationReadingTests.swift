@@ -22,7 +22,7 @@ struct FederationReadingTests {
             }
             #expect(site.blog.site.counts(now: site.blog.clock.now).posts == 0)
             let own = try await site.post("I see", answers: post)
-            #expect(try await site.federation.publicPost(own, isSent: true)?.original.post.isParentGone == false)
+            #expect(try await site.outbox.publicPost(own, isSent: true)?.original.post.isParentGone == false)
             var answer = try Site.note("well", id: "https://b.example/p/2")
             answer.inReplyTo = "\(Site.address)/posts/\(own)"
             let below = try await site.deliver(answer)
@@ -89,7 +89,7 @@ struct FederationReadingTests {
             }
             let first =
                 isFetched
-                ? try #require(try await site.federation.store([FetchedNote(root, by: bea)]).first ?? nil)
+                ? try #require(try await site.inbox.store([FetchedNote(root, by: bea)]).first ?? nil)
                 : try await site.deliver(root)
             let second = try await site.deliver(answer)
             #expect(first < second)
@@ -113,9 +113,9 @@ struct FederationReadingTests {
                     let second = answer
                     let act = VerifiedActivity(
                         .post(root, answers: nil), by: bea, id: root.id, digest: [1, UInt8(number)])
-                    async let fetched = site.federation.store([FetchedNote(root, by: bea)])
-                    async let delivered = other.federation.apply(act)
-                    async let answered = other.federation.store([FetchedNote(second, by: bea)])
+                    async let fetched = site.inbox.store([FetchedNote(root, by: bea)])
+                    async let delivered = other.inbox.apply(act)
+                    async let answered = other.inbox.store([FetchedNote(second, by: bea)])
                     async let again = site.receive(.post(second, answers: nil))
                     #expect(await [delivered, again] == [.done, .done])
                     #expect(try await [fetched, answered].allSatisfy { $0.count == 1 })
@@ -141,7 +141,7 @@ struct FederationReadingTests {
             var note = try Site.note("hi")
             note.inReplyTo = "\(Site.address)/posts/\(post.id)"
             for _ in 1...2 {
-                let ids = try await site.federation.store([FetchedNote(note, by: Site.person("bea"))])
+                let ids = try await site.inbox.store([FetchedNote(note, by: Site.person("bea"))])
                 #expect(ids.compactMap { $0 }.count == 1)
             }
             #expect(try await site.notifications(of: site.bob).isEmpty)
@@ -167,7 +167,7 @@ struct FederationReadingTests {
             #expect(try await site.home(of: "alice").isEmpty)
             // Only its own server may say who reads a private post.
             let secret = try Site.note("x", id: "https://c.example/p/2", to: ["\(Site.address)/users/alice"])
-            #expect(try await site.federation.store([FetchedNote(secret, by: fetched.author)]) == [nil])
+            #expect(try await site.inbox.store([FetchedNote(secret, by: fetched.author)]) == [nil])
         }
     }
 
@@ -182,7 +182,7 @@ struct FederationReadingTests {
             let post = TupleID(try #require(site.federation.post(uri: note.id)).id)
             try await site.blog.posts.delete(post, as: site.alice)
             await site.test.store.pass(milliseconds: FederationLimits.markMilliseconds + FederationLimits.day)
-            #expect(try await site.federation.store([FetchedNote(note, by: Site.person("bea"))]) == [nil])
+            #expect(try await site.inbox.store([FetchedNote(note, by: Site.person("bea"))]) == [nil])
         }
     }
 
@@ -222,7 +222,7 @@ struct FederationReadingTests {
             try await site.blog.posts.mark(posts[0], .bookmark, true, as: site.bob)
             try await site.blog.posts.mark(posts[1], .favourite, true, as: site.bob)
             for (limit, left) in [(5, [0, 1, 2, 3, 4]), (3, [0, 1, 4]), (1, [1])] {
-                try await site.federation.forgetPosts(beyond: limit)
+                try await site.federationMaintenance.forgetPosts(beyond: limit)
                 try await eventually("\(limit) are left") {
                     site.blog.index.read { state in
                         posts.indices.filter { state.posts[posts[$0].rawValue] != nil } == left

@@ -172,12 +172,12 @@ struct FederationReceivingTests {
             let acts = try await site.takeActs()
             #expect(acts.map(\.action) == [.block, .reject] && acts.allSatisfy { $0.to == ["bea@b.example"] })
             #expect(acts.last?.uri == "https://b.example/f/1")
-            #expect(acts.allSatisfy { site.federation.hosts(for: $0) == ["b.example"] })
+            #expect(acts.allSatisfy { site.outbox.hosts(for: $0) == ["b.example"] })
             #expect(site.federation.isBlocked("bob", "bea@b.example"))
             try await eventually("no follow links them") { !site.federation.isLinked("bea@b.example") }
             _ = try await site.post("hello @bea@b.example")
             let post = try #require(try await site.takeActs().first)
-            #expect(site.federation.hosts(for: post).isEmpty)
+            #expect(site.outbox.hosts(for: post).isEmpty)
             try await site.blog.relationships.relate("bea@b.example", .block, false, as: site.bob)
             #expect(try await site.takeActs().map(\.action) == [.undoBlock])
 

@@ -49,8 +49,8 @@ struct FederationReportTests {
             #expect(try await reports(site).count == BlogLimits.reportsPerPerson)
             var change = RuleChange()
             change.refusesReports = true
-            try await site.federation.change("c.example", change, by: .user(site.alice))
-            try await eventually("the rule is known") { site.federation.rules(limit: 1).count == 1 }
+            try await site.federationAdmin.change("c.example", change, by: .user(site.alice))
+            try await eventually("the rule is known") { site.federationAdmin.rules(limit: 1).count == 1 }
             await site.receive(report(), by: Site.person("c.example", at: "c.example"))
             #expect(try await reports(site).allSatisfy { $0.server == "b.example" })
         }
@@ -75,7 +75,7 @@ struct FederationReportTests {
             #expect(try await tell(false).isEmpty)
             let act = try #require(try await tell(true).first)
             #expect(act.action == .report && act.isByServer && act.person.isEmpty && act.to == ["bea@b.example"])
-            #expect(site.federation.hosts(for: act) == ["b.example"])
+            #expect(site.outbox.hosts(for: act) == ["b.example"])
             // It is sent even if the moderators are quicker.
             try await site.blog.moderation.resolveReports(about: "bea@b.example", by: site.alice)
             let sent = try await site.blog.moderation.forwardedReport(act.object)

@@ -22,28 +22,28 @@ struct FederationSendingTests {
             let answered = try #require(federation.post(uri: note.id))
             _ = try await site.post("@Dan@D.example @eve@e.example", answers: TupleID(answered.id))
             let acts = try await site.takeActs().filter { $0.action == .post }
-            #expect(acts.map { federation.hosts(for: $0) } == [[], ["b.example", "c.example", "d.example"]])
+            #expect(acts.map { site.outbox.hosts(for: $0) } == [[], ["b.example", "c.example", "d.example"]])
             for host in ["b.example", "c.example", "d.example"] {
-                #expect(federation.isRecipient(host, of: acts[1]) && !federation.isRecipient(host, of: acts[0]))
+                #expect(site.outbox.isRecipient(host, of: acts[1]) && !site.outbox.isRecipient(host, of: acts[0]))
             }
             // Both people share an inbox.
-            #expect(federation.addressees(of: acts[1], at: "b.example").count == 1)
+            #expect(site.outbox.addressees(of: acts[1], at: "b.example").count == 1)
             let post = TupleID(acts[1].object)
-            #expect(federation.unknownPeople(in: post) == ["eve@e.example"])
+            #expect(site.outbox.unknownPeople(in: post) == ["eve@e.example"])
             let secret = try await site.post("@eve@e.example", .private)
-            #expect(federation.unknownPeople(in: secret).isEmpty, "other servers would learn of a private post")
+            #expect(site.outbox.unknownPeople(in: secret).isEmpty, "other servers would learn of a private post")
             try await federation.remember(Site.person("eve", at: "e.example"), telling: acts[1])
             let more = try #require(try await site.takeActs().first)
-            #expect(federation.hosts(for: more) == ["e.example"] && more.object == acts[1].object)
-            #expect(federation.unknownPeople(in: post).isEmpty)
+            #expect(site.outbox.hosts(for: more) == ["e.example"] && more.object == acts[1].object)
+            #expect(site.outbox.unknownPeople(in: post).isEmpty)
 
             try await site.blog.posts.delete(post, as: site.bob)
             var deletion = try #require(try await site.takeActs().first)
-            #expect(federation.hosts(for: deletion).isEmpty, "the minute is not over")
+            #expect(site.outbox.hosts(for: deletion).isEmpty, "the minute is not over")
             deletion.action = .delete
-            #expect(federation.hosts(for: deletion) == ["b.example", "c.example", "d.example", "e.example"])
+            #expect(site.outbox.hosts(for: deletion) == ["b.example", "c.example", "d.example", "e.example"])
             deletion.id = acts[0].id
-            #expect(federation.hosts(for: deletion).isEmpty, "servers that were unknown then")
+            #expect(site.outbox.hosts(for: deletion).isEmpty, "servers that were unknown then")
         }
     }
 
@@ -52,7 +52,7 @@ struct FederationSendingTests {
         try await Site.use { site in
             await site.receive(.follow("bob"))
             let known = try await site.post("before")
-            let (acts, hosts, late, news) = try await site.federation.outgoing()
+            let (acts, hosts, late, news) = try await site.outbox.outgoing()
             #expect(acts.map(\.action) == [.accept, .post] && hosts.isEmpty && late.isEmpty)
             let post = try await site.post("after")
             try await site.blog.posts.delete(known, canUndo: true, as: site.bob)
@@ -68,9 +68,9 @@ struct FederationSendingTests {
                 Issue.record("\(heard)")
                 return
             }
-            #expect(act.object == post.rawValue && site.federation.hosts(for: act) == ["b.example"])
+            #expect(act.object == post.rawValue && site.outbox.hosts(for: act) == ["b.example"])
             #expect(deletion.action == .deleting && id == deletion.id)
-            let status = try #require(try await site.federation.publicPost(post, isSent: true))
+            let status = try #require(try await site.outbox.publicPost(post, isSent: true))
             #expect(status.original.post.message == "after")
         }
     }
@@ -78,7 +78,7 @@ struct FederationSendingTests {
     @Test("acts about posts that do not exist delay no others")
     func nonsense() async throws {
         try await Site.use { site in
-            let news = try await site.federation.outgoing().news
+            let news = try await site.outbox.outgoing().news
             let (bob, act) = (site.test.raw("bob"), Tuple(OutboxEntry(.post, by: "bob", object: 1).fields))
             for _ in 1...400 { _ = try await bob.write(act, to: FederationSpaces.out, key: nil) }
             let (post, began) = (try await site.post("hello"), ContinuousClock.now)
@@ -90,42 +90,42 @@ struct FederationSendingTests {
     @Test("a server whose index is being built anew sends nothing")
     func rebuilding() async throws {
         try await Site.use { site in
-            let (federation, now) = (site.federation, site.blog.clock.now)
+            let now = site.blog.clock.now
             _ = try await site.post("hello")
-            #expect(try await federation.hasWork(at: now))
+            #expect(try await site.outbox.hasWork(at: now))
             site.blog.index.progress.end()
-            #expect(try await federation.hasWork(at: now) == false)
-            await expectProblem(.notReady) { _ = try await federation.outgoing() }
+            #expect(try await site.outbox.hasWork(at: now) == false)
+            await expectProblem(.notReady) { _ = try await site.outbox.outgoing() }
         }
     }
 
     @Test("an idle cluster has no work, whatever users write")
     func work() async throws {
         try await Site.use { site in
-            let (federation, now) = (site.federation, site.blog.clock.now)
-            #expect(try await federation.hasWork(at: now) == false)
+            let now = site.blog.clock.now
+            #expect(try await site.outbox.hasWork(at: now) == false)
             _ = try await site.post("hello")
-            #expect(try await federation.hasWork(at: now))
-            await federation.waitForWork()
-            let claim = federation.claimToSend
+            #expect(try await site.outbox.hasWork(at: now))
+            await site.outbox.waitForWork()
+            let claim = site.outbox.claimToSend
             #expect(try await claim.take(for: .seconds(10)))
-            let act = try #require(try await federation.outgoing().acts.last)
+            let act = try #require(try await site.outbox.outgoing().acts.last)
             func settled(_ nextTry: UInt64) -> [Transaction.Step] {
                 [
                     .takeIfAny(space: FederationSpaces.hosts, .init(SettledRecord.template)),
                     .write(SettledRecord(act: act.id, nextTry: nextTry).fields, to: FederationSpaces.hosts),
                 ]
             }
-            #expect(try await federation.record(settled(0), under: claim))
-            #expect(try await federation.hasWork(at: now) == false)
+            #expect(try await site.outbox.record(settled(0), under: claim))
+            #expect(try await site.outbox.hasWork(at: now) == false)
             let nonsense = Tuple([.string("bob")] + Array(repeating: Value.int(1), count: 4))
             _ = try await site.test.raw("bob").write(nonsense, to: FederationSpaces.out, key: nil)
-            #expect(try await federation.hasWork(at: now) == false)
-            #expect(try await federation.record(settled(now + 10), under: claim))
-            #expect(try await federation.hasWork(at: now) == false)
-            #expect(try await federation.hasWork(at: now + 10))
+            #expect(try await site.outbox.hasWork(at: now) == false)
+            #expect(try await site.outbox.record(settled(now + 10), under: claim))
+            #expect(try await site.outbox.hasWork(at: now) == false)
+            #expect(try await site.outbox.hasWork(at: now + 10))
             await site.test.store.pass(milliseconds: 20_000)
-            #expect(try await federation.record(settled(0), under: claim) == false)
+            #expect(try await site.outbox.record(settled(0), under: claim) == false)
         }
     }
 
@@ -137,12 +137,12 @@ struct FederationSendingTests {
             _ = try await server.write(Tuple(record.fields), to: FederationSpaces.hosts, key: nil)
             (record.host, record.failures, record.silentSince, record.sent) = ("c.example", 2, 5, 1)
             _ = try await server.write(Tuple(record.fields), to: FederationSpaces.hosts, key: nil)
-            for host in ["a.example", "b.example", "c.example", "c.example"] { await site.federation.hear(from: host) }
+            for host in ["a.example", "b.example", "c.example", "c.example"] { await site.outbox.hear(from: host) }
             let heard = try await server.readAll(
                 HeardRecord.template, from: FederationSpaces.hosts, page: Page(limit: 9))
             #expect(heard.tuples.compactMap { HeardRecord($0.tuple.fields)?.host } == ["c.example"])
             _ = try await site.post("hello")
-            let overview = try await site.federation.overview()
+            let overview = try await site.federationAdmin.overview()
             #expect(overview.silent.map(\.host) == ["c.example"] && overview.waiting == 1)
         }
     }
@@ -158,29 +158,29 @@ struct FederationSendingTests {
                 await site.receive(.post(note, answers: post), by: person, id: "\(person.id)/c")
             }
             await expectProblem(.notAllowed) {
-                try await federation.set(HostRule(.block, "b.example"), by: site.bob)
+                try await site.federationAdmin.set(HostRule(.block, "b.example"), by: site.bob)
             }
             for wrong in ["", "b", "blog.example", "b example.org"] {
                 await expectProblem(.invalid, "\(wrong)") {
-                    try await federation.set(HostRule(.block, wrong), by: site.alice)
+                    try await site.federationAdmin.set(HostRule(.block, wrong), by: site.alice)
                 }
             }
-            try await federation.set(HostRule(.block, " https://B.example/about "), by: site.alice)
+            try await site.federationAdmin.set(HostRule(.block, " https://B.example/about "), by: site.alice)
             #expect(federation.isBlocked(host: "x.b.example") && federation.isBlocked(host: "B.example:8443"))
             #expect(federation.isBlocked(host: "bea@x.b.example") && !federation.isBlocked(host: "xb.example"))
             #expect(federation.person("bea@x.b.example") == nil && federation.post(uri: "\(bea.id)/p") == nil)
             #expect(federation.person("ben@xb.example") != nil && site.blog.accounts.counts(of: "bob").followers == 1)
             // Moderators suspend single people.
-            try await federation.suspend("ben@xb.example", true, reason: "spam", by: site.alice)
+            try await site.federationAdmin.suspend("ben@xb.example", true, reason: "spam", by: site.alice)
             #expect(federation.person("ben@xb.example") == nil && !federation.isBlocked(host: "xb.example"))
-            #expect(try await federation.storedRules().map(\.rule.host) == ["b.example", "ben@xb.example"])
+            #expect(try await site.federationAdmin.storedRules().map(\.rule.host) == ["b.example", "ben@xb.example"])
             // The command has no index. The servers forget the people, and then look at nobody any more.
             try await federation.remember(Site.person("cy", at: "c.example"))
-            try await federation.set(HostRule(.block, "c.example"), byOperator: "olga")
+            try await site.federationAdmin.set(HostRule(.block, "c.example"), byOperator: "olga")
             try await eventually("cy is forgotten") { federation.person("cy@c.example") == nil }
             try await eventually("nobody is left") { !site.blog.index.read(\.federation.canReadBlockedUsers) }
-            try await federation.removeRule(for: "c.example", byOperator: "olga")
-            try await federation.removeRule(for: "b.example", by: site.alice)
+            try await site.federationAdmin.removeRule(for: "c.example", byOperator: "olga")
+            try await site.federationAdmin.removeRule(for: "b.example", by: site.alice)
             try await eventually("the rule is gone") { !federation.isBlocked(host: "b.example") }
         }
     }
@@ -195,7 +195,7 @@ struct FederationSendingTests {
             try await eventually("ben is forgotten") { site.federation.person("ben@b.example") == nil }
             #expect(site.federation.person(id: bea.id) != nil && site.federation.person(keyID: bea.keyID) != nil)
             await site.receive(.undo(.follow("bob"), id: "https://b.example/a/1"), by: bea)
-            try await site.federation.runMaintenance()
+            try await site.federationMaintenance.runMaintenance()
             await site.test.store.pass(milliseconds: FederationLimits.personMilliseconds)
             try await eventually("bea is forgotten") { site.federation.person("bea@b.example") == nil }
         }

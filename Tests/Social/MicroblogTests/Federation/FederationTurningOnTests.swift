@@ -25,12 +25,12 @@ struct FederationTurningOnTests {
     @Test("admins learn what is missing, one after the other")
     func problems() async throws {
         let empty = TestMicroblog()
-        #expect(try await empty.microblog.federation.overview().problems == [.noAccounts, .noAddress])
+        #expect(try await empty.microblog.federationAdmin.overview().problems == [.noAccounts, .noAddress])
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
-            func problems() async throws -> [FederationProblem] { try await blog.federation.overview().problems }
+            func problems() async throws -> [FederationProblem] { try await blog.federationAdmin.overview().problems }
             #expect(try await problems() == [.noAddress])
-            await expectProblem(.invalid) { try await blog.federation.turnOn(by: alice) }
+            await expectProblem(.invalid) { try await blog.federationAdmin.turnOn(by: alice) }
             #expect(try await blog.site.remember(address: "http://blog.example", of: "a"))
             #expect(try await problems() == [.notSecure("http://blog.example")])
             #expect(try await blog.site.remember(address: "https://blog.example:8443", of: "a"))
@@ -40,17 +40,17 @@ struct FederationTurningOnTests {
             let different = FederationProblem.otherAddress("https://blog.example", expected: "https://other.example")
             #expect(try await problems() == [different])
             // The server b is no member any more.
-            #expect(try await blog.federation.overview(among: ["a"]).problems.isEmpty)
+            #expect(try await blog.federationAdmin.overview(among: ["a"]).problems.isEmpty)
             _ = try await test.raw("bob").write(Tuple([.string("mine")]), to: FederationSpaces.marks, key: nil)
-            await expectProblem(.invalid) { try await blog.federation.turnOn(by: alice, among: ["a"]) }
+            await expectProblem(.invalid) { try await blog.federationAdmin.turnOn(by: alice, among: ["a"]) }
             _ = try await test.raw("bob").takeAll(Template([.any]), from: FederationSpaces.marks, page: Page(limit: 1))
             let bob = try await test.signIn("bob")
-            await expectProblem(.notAllowed) { try await blog.federation.turnOn(by: bob, among: ["a"]) }
-            try await blog.federation.turnOn(by: alice, among: ["a"])
+            await expectProblem(.notAllowed) { try await blog.federationAdmin.turnOn(by: bob, among: ["a"]) }
+            try await blog.federationAdmin.turnOn(by: alice, among: ["a"])
             #expect(blog.federation.setting?.address == "https://blog.example")
             // The address can never change.
             #expect(try await blog.site.remember(address: "https://new.example", of: "a"))
-            await expectProblem(.invalid) { try await blog.federation.turnOn(by: alice, among: ["a"]) }
+            await expectProblem(.invalid) { try await blog.federationAdmin.turnOn(by: alice, among: ["a"]) }
             let moved = FederationPlace(address: "https://new.example", cluster: "c1")
             let problem = FederationProblem.otherAddress("https://new.example", expected: "https://blog.example")
             #expect(blog.federation.state(in: moved) == .paused(problem))
@@ -63,8 +63,8 @@ struct FederationTurningOnTests {
             let blog = Microblog(store: EarlierStore(test.store), settings: Microblog.Settings())
             let isRemembered = try await test.microblog.site.remember(address: "https://blog.example", of: "a")
             #expect(isRemembered)
-            #expect(try await blog.federation.overview().problems == [.outdatedServer])
-            await expectProblem(.invalid) { try await blog.federation.turnOn(byOperator: "olga") }
+            #expect(try await blog.federationAdmin.overview().problems == [.outdatedServer])
+            await expectProblem(.invalid) { try await blog.federationAdmin.turnOn(byOperator: "olga") }
             #expect(test.microblog.federation.setting == nil)
         }
     }
@@ -75,8 +75,8 @@ struct FederationTurningOnTests {
             let (federation, alice) = (test.microblog.federation, try await test.signIn("alice"))
             #expect(federation.state(in: FederatedMicroblog.place) == .off)
             #expect(try await test.microblog.site.remember(address: FederatedMicroblog.address, of: "a"))
-            try await federation.turnOn(by: alice)
-            try await federation.runMaintenance()
+            try await test.microblog.federationAdmin.turnOn(by: alice)
+            try await test.microblog.federationMaintenance.runMaintenance()
             #expect(federation.setting?.cluster == "c1")
             #if TLS
             let key = try #require(try await federation.signingKey())
@@ -86,10 +86,10 @@ struct FederationTurningOnTests {
             #expect(federation.state(in: FederatedMicroblog.place) == .on(site))
             let copy = FederationPlace(address: FederatedMicroblog.address, cluster: "c2")
             #expect(federation.state(in: copy) == .paused(.copy))
-            #expect(try await federation.overview().problems == [.copy])
+            #expect(try await test.microblog.federationAdmin.overview().problems == [.copy])
             // An admin says that the copy is now the real site.
-            try await federation.turnOn(by: alice)
-            try await federation.runMaintenance()
+            try await test.microblog.federationAdmin.turnOn(by: alice)
+            try await test.microblog.federationMaintenance.runMaintenance()
             #expect(federation.state(in: copy) == .on(site))
             #expect(federation.state(in: FederatedMicroblog.place) == .paused(.copy))
         }
@@ -100,14 +100,14 @@ struct FederationTurningOnTests {
         try await FederatedMicroblog.use { site in
             await site.receive(.follow("bob"), id: "https://b.example/f/1")
             _ = try await site.takeActs()
-            try await site.federation.turnOff(by: site.alice)
+            try await site.federationAdmin.turnOff(by: site.alice)
             let address = try #require(SiteAddress(FederatedMicroblog.address))
             #expect(site.federation.state(in: FederatedMicroblog.place) == .ending(address))
             let copy = FederationPlace(address: FederatedMicroblog.address, cluster: "c2")
             #expect(site.federation.state(in: copy) == .off)
             _ = site.federation.state(in: FederatedMicroblog.place)
             _ = try await site.post("for us alone")
-            try? await site.federation.runMaintenance()
+            try? await site.federationMaintenance.runMaintenance()
             var acts: [OutboxEntry] = []
             // The servers may also do this by themselves meanwhile.
             try await eventually("the follower is told") {
@@ -116,7 +116,7 @@ struct FederationTurningOnTests {
             }
             #expect(acts.map(\.action) == [.reject] && acts.first?.to == ["bea@b.example"])
             #expect(acts.first?.uri == "https://b.example/f/1" && acts.first?.person == "bob")
-            #expect(site.federation.hosts(for: acts[0]) == ["b.example"])
+            #expect(site.outbox.hosts(for: acts[0]) == ["b.example"])
             #expect(site.blog.accounts.counts(of: "bob").followers == 0)
         }
     }

@@ -116,7 +116,7 @@ struct FederationPageTests {
             #expect(form.contains(#"name="shown" value="loud.example""#) && form.contains(#"value="&lt;b&gt;""#))
             let fields = [("host", "loud.example"), ("kind", "accept"), ("shown", "loud.example"), ("reports", "no")]
             _ = try await send("block", fields + [("comment", "")])
-            let changed = try await blog.federation.rule(for: "loud.example")?.rule
+            let changed = try await blog.federationAdmin.rule(for: "loud.example")?.rule
             #expect(changed?.kind == .accept && changed?.refusesReports == true && changed?.comment == "")
             _ = try await send("settings", [("allowed", "yes"), ("published", "yes")])
             #expect(try await client.get("/api/v1/instance/domain_blocks").body.contains(#""domain":"s10.example""#))
@@ -164,7 +164,7 @@ struct FederationPageTests {
                 ]))
             let act = VerifiedActivity(
                 .post(note, answers: post), by: Self.person("bea"), id: "https://b.example/a/1", digest: [1])
-            #expect(await blog.federation.apply(act) == .done)
+            #expect(await blog.inbox.apply(act) == .done)
 
             let thread = try await wait(for: "hi there", at: "/posts/\(id)", alice)
             for part in ["Bea &lt;3", "/@bea%40b.example", "src=\"/proxy/", "/users/bea%40b.example/block"] {

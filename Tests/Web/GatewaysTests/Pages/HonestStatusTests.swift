@@ -35,7 +35,7 @@ struct HonestStatusTests {
         try await FederatedSite.use(peer, store: store) { site in
             #expect(try await !site.ada.get("/admin").body.contains("Federation is paused"))
             try await eventually("the setting names the cluster") {
-                try await Microblog(store: store).federation.overview().setting?.cluster != nil
+                try await Microblog(store: store).federationAdmin.overview().setting?.cluster != nil
             }
             // A restore keeps the setting, and changes the id of the cluster.
             let former = Value.map([

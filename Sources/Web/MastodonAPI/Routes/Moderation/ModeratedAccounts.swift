@@ -81,9 +81,9 @@ extension MastodonAPI {
         let (type, text) = (try parameters.required("type"), parameters["text"] ?? "")
         switch type {
         case "suspend" where account.remote != nil:
-            try await microblog.federation.suspend(account.name, true, reason: text, by: user)
+            try await microblog.federationAdmin.suspend(account.name, true, reason: text, by: user)
         case "silence" where account.remote != nil:
-            try await microblog.federation.change(
+            try await microblog.federationAdmin.change(
                 account.name.text, RuleChange(.limit, comment: text.isEmpty ? nil : text), by: .user(user))
         case "suspend", "disable":
             // The decision is about everything that was reported.

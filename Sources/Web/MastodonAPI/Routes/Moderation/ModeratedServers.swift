@@ -23,8 +23,8 @@ extension MastodonAPI {
         onModeration(&routes, .post, "v1/admin/accounts/:id/unsilence", needs: "write:accounts") { call, user in
             let account = try call.account()
             // People here are never limited. A rule for the whole server stays.
-            if account.remote != nil, try await microblog.federation.rule(for: account.name.text)?.rule.kind == .limit {
-                try await microblog.federation.removeRule(for: account.name.text, by: user)
+            if account.remote != nil, try await microblog.federationAdmin.rule(for: account.name.text)?.rule.kind == .limit {
+                try await microblog.federationAdmin.removeRule(for: account.name.text, by: user)
             }
             return call.respond(call.entities.moderatedAccount(account))
         }
@@ -37,7 +37,7 @@ extension MastodonAPI {
         _ change: @escaping @Sendable (Parameters, HostRule?) throws -> RuleChange
     ) {
         @Sendable func rules() -> [StoredRule] {
-            microblog.federation.rules(limit: .max).rules.filter {
+            microblog.federationAdmin.rules(limit: .max).rules.filter {
                 !$0.rule.host.contains("@") && ($0.rule.kind == .allow) == isForAllowed
             }
         }
@@ -55,19 +55,19 @@ extension MastodonAPI {
         }
         onModeration(&routes, .post, path, needs: "write:\(name)") { call, user in
             let domain = try call.parameters.required("domain")
-            let new = try await microblog.federation.change(
+            let new = try await microblog.federationAdmin.change(
                 domain, try change(call.parameters, nil), by: .user(user))
             return call.respond(json(new, call))
         }
         onModeration(&routes, .delete, "\(path)/:id", needs: "write:\(name)") { call, user in
             let former = try rule(call)
-            try await microblog.federation.removeRule(for: former.rule.host, by: user)
+            try await microblog.federationAdmin.removeRule(for: former.rule.host, by: user)
             return call.respond(isForAllowed ? json(former, call) : [:])
         }
         guard !isForAllowed else { return }
         onModeration(&routes, .put, "\(path)/:id", needs: "write:\(name)") { call, user in
             let former = try rule(call).rule
-            let new = try await microblog.federation.change(
+            let new = try await microblog.federationAdmin.change(
                 former.host, try change(call.parameters, former), by: .user(user))
             return call.respond(json(new, call))
         }
@@ -115,7 +115,7 @@ extension MastodonAPI {
 
     /// The blocked and limited servers as everybody may see them; nil if the admins keep them to themselves.
     var publishedServers: JSON? {
-        microblog.federation.publishedRules.map { rules in
+        microblog.federationAdmin.publishedRules.map { rules in
             .array(
                 rules.map { rule in
                     [

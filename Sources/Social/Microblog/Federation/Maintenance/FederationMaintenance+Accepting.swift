@@ -2,13 +2,13 @@ import Federation
 import TupleSpace
 
 /// People here who no longer approve their followers.
-extension FederationService {
+extension FederationMaintenance {
     /// The follows that one transaction accepts.
     private static let acceptedAtOnce = 100
 
     /// Tells people elsewhere that their follows count now, because the person here accepts everybody.
     func acceptWaitingFollowers() async throws {
-        guard isRealSite, setting?.state == .on else { return }
+        guard federation.isRealSite, federation.setting?.state == .on else { return }
         for (id, record) in index.read(\.requests.accepting).sorted(by: { $0.key < $1.key }).prefix(10) {
             guard record.values.count == 1, let start = record.values[0].id else { continue }
             let known = Transaction.TemplateExpression(record.template)

@@ -2,31 +2,18 @@ import Federation
 import Sodium
 import TupleSpace
 
-/// Applies what people elsewhere did.
-extension FederationService {
+/// Applies the activities of remote users, and stores their posts.
+package struct InboxService: BlogService {
+    let database: BlogDatabase
+    let federation: FederationService
+    let posts: PostService
+    let moderation: ModerationService
+
     package enum Outcome: Sendable {
         /// Answer 202, also if the act was applied before or has no effect.
         case done
         /// Answer 503. For example, the cluster has no leader, or no memory is left.
         case later
-    }
-
-    /// Notes that another server has sent us something. This writes only if the server was silent.
-    package func hear(from host: String) async {
-        await log.attempt(to: "record that an instance is reachable again") {
-            let found = try await server.read(
-                HostRecord.template(of: host), from: FederationSpaces.hosts, timeout: .none, consistency: .local)
-            guard let record = found.tuple.flatMap({ HostRecord($0.tuple.fields) }), record.failures > 0 else { return }
-            let heard = HeardRecord(host: host).fields
-            var transaction = BlogTransaction()
-            transaction.add(.absent(space: FederationSpaces.hosts, .init(exactly: heard)))
-            transaction.add(.write(heard, to: FederationSpaces.hosts, lease: .milliseconds(FederationLimits.day)))
-            do {
-                try await database.commit(transaction)
-            } catch let failure as Failure where failure.code == .statementFailed {
-                // The record is there already, and the sender will see it.
-            }
-        }
     }
 
     /// How often an act is tried if other servers change the same data at the same time.
@@ -44,10 +31,10 @@ extension FederationService {
         if !act.deed.needsNoRoom, try await !hasRoom() {
             throw Failure(.limitReached, "the memory for remote data is full")
         }
-        if case .deleteAccount = act.deed { return try await forget(act.person.id) }
+        if case .deleteAccount = act.deed { return try await federation.forget(act.person.id) }
         for attempt in 1...Self.tries {
             do {
-                if let transaction = try await transaction(for: act) { try await run(transaction) }
+                if let transaction = try await transaction(for: act) { try await federation.run(transaction) }
                 return
             } catch let failure as Failure where failure.code == .statementFailed {
                 // Either the act was applied before, or the data has changed since this server read it.
@@ -94,7 +81,7 @@ extension FederationService {
         switch act.deed {
         // A follow or move has stored the person already. Deletions are often of people whom nobody here knows, and a report is from a server.
         case .follow, .move, .delete, .report: break
-        default: try await self.steps(toRemember: act.person, in: &transaction, isLinked: isLinked(act.person.name))
+        default: try await federation.steps(toRemember: act.person, in: &transaction, isLinked: federation.isLinked(act.person.name))
         }
         return SeenActivity.apply(transaction.steps, once: act.digest, id: act.id)
     }
@@ -157,7 +144,7 @@ extension FederationService {
             let former = transaction.add(.read(space: FederationSpaces.people, known))
             transaction.add(.replace(former, with: record.fields))
         }
-        let person = try await self.steps(toRemember: act.person, in: &transaction, isLinked: true)
+        let person = try await federation.steps(toRemember: act.person, in: &transaction, isLinked: true)
         // Before anybody follows, the person must be there for good: otherwise, their inbox would be forgotten.
         if let person { _ = try await server.renew(person, in: FederationSpaces.people, lease: .forever) }
         guard !isWaiting else { return }
@@ -280,60 +267,3 @@ extension FederationService {
     }
 }
 
-extension FederationService: KnownState {
-    package var ownAddress: SiteAddress? { index.read { $0.federation.site } }
-    package func person(id: String) -> RemotePerson? { index.read { $0.federation.person(id: id) } }
-    package func person(keyID: String) -> RemotePerson? { index.read { $0.federation.person(keyID: keyID) } }
-    package func isHere(_ name: String) -> Bool { index.read { $0.isActiveHere(AccountName(name)) } }
-
-    package func post(uri: String) -> KnownPost? {
-        index.read { state in
-            let id: UInt64
-            if case .post(let own)? = state.federation.site?.target(of: uri) {
-                id = own
-            } else if let known = state.federation.post(uri: uri) {
-                id = known
-            } else {
-                return nil
-            }
-            guard let author = state.author(ofPost: id) else { return nil }
-            let isForAll = state.federation.posts[id] == nil ? state.isPublic(id) : state.isForAll(id)
-            var known = KnownPost(id: id, author: author.text, isForAll: isForAll)
-            known.isFetched = state.federation.posts[id] != nil && state.limited[id]?.isBackfilled ?? false
-            return known
-        }
-    }
-
-    package func isBlocked(host: String) -> Bool { index.read { $0.federation.isBlocked(host) } }
-
-    package func isBlocked(_ name: String, _ other: String) -> Bool {
-        index.read { $0.blocks(AccountName(name), AccountName(other)) }
-    }
-
-    package func isLinked(_ name: String) -> Bool { index.read { $0.federation.isLinked(AccountName(name)) } }
-
-    /// The first posts may arrive before the answer to a follow, so people who have not answered count, too.
-    package func isFollowed(_ name: String) -> Bool { index.read { $0.isWanted(AccountName(name)) } }
-
-    package func hasAsked(_ name: String, toFollow other: String) -> Bool {
-        // A server that has just started does not know all follows. `accept` asks the cluster.
-        guard index.isCurrent else { return isHere(name) }
-        let (name, other) = (AccountName(name), AccountName(other))
-        return index.read { $0.hasAsked(name, toFollow: other) || $0.followers[other]?[name] != nil }
-    }
-
-    package func follow(of other: String, by name: String) -> UInt64? {
-        index.read { $0.askedFollow(of: AccountName(other), by: AccountName(name)) }
-    }
-
-    package func mayRead(_ post: UInt64, _ name: String) -> Bool {
-        index.read { $0.mayReadElsewhere(post, AccountName(name)) }
-    }
-
-    package func aliases(of name: String) -> [String] {
-        index.read { $0.aliases(of: AccountName(name)).map(\.account) }
-    }
-
-    /// Whether a follow links anybody at another server to a person here.
-    package func isLinked(host: String) -> Bool { index.read { $0.federation.isLinked(host: host) } }
-}

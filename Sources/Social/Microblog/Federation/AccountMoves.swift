@@ -135,7 +135,11 @@ for: user, atLeast: .user, [.take(space: PersonalRecord.Kind.successor.space, .i
         return AccountName(name.text.dropLast(host.count + 1))
     }
 
-    // MARK: - People elsewhere who move
+}
+
+// MARK: - People elsewhere who move
+
+extension InboxService {
 
     /// Stores where somebody has moved. The servers then move the follows, some hundred at a time: see `moveFollows`.
     /// - Returns: false if the new account is gone.
@@ -144,19 +148,19 @@ for: user, atLeast: .user, [.take(space: PersonalRecord.Kind.successor.space, .i
         let new: AccountName
         switch successor {
         case .here(let name):
-            guard isHere(name), let site = index.read(\.federation.site) else { return false }
+            guard federation.isHere(name), let site = index.read(\.federation.site) else { return false }
             (new, old.successor) = (AccountName(name), site.person(name))
         case .elsewhere(let person):
-            guard person.id != old.id, !isBlocked(person) else { return false }
+            guard person.id != old.id, !federation.isBlocked(person) else { return false }
             (new, old.successor) = (AccountName(person.name), person.id)
-            try await self.steps(toRemember: person, in: &transaction, isLinked: isLinked(person.name))
+            try await federation.steps(toRemember: person, in: &transaction, isLinked: federation.isLinked(person.name))
         }
-        try await self.steps(toRemember: old, in: &transaction, isLinked: isLinked(old.name))
+        try await federation.steps(toRemember: old, in: &transaction, isLinked: federation.isLinked(old.name))
         // Whoever mutes or blocks the old account does not want to see the new one, either.
         for kind in ["mute", "block"] {
             for name in try await people(who: kind, old.name) where name != new {
                 // Hundreds may have blocked somebody. If the server dies midway, the `Move` comes again, and the rest is done then.
-                if transaction.steps.count >= Self.stepsAtOnce {
+                if transaction.steps.count >= FederationMaintenance.stepsAtOnce {
                     try await database.commit(transaction)
                     transaction = BlogTransaction(federating: .nothing)
                 }
@@ -172,12 +176,15 @@ for: user, atLeast: .user, [.take(space: PersonalRecord.Kind.successor.space, .i
         return Set(found.compactMap(\.tuple.fields[1].name)).sorted()
     }
 
+}
+
+extension FederationMaintenance {
     /// The steps that one transaction may have. Each follow takes some of them.
-    private static let stepsAtOnce = Limits.steps - 150
+    fileprivate static let stepsAtOnce = Limits.steps - 150
 
     /// Moves the follows of people here to the new accounts of those who have moved. Each transaction moves some, and all servers may do this at once.
     func moveFollows() async throws {
-        guard isRealSite, setting?.state == .on else { return }
+        guard federation.isRealSite, federation.setting?.state == .on else { return }
         let moves = index.read { state in
             state.requests.successors.keys.compactMap { old -> (old: AccountName, new: AccountName)? in
                 guard state.isWanted(old), let new = state.successor(of: old) else { return nil }
@@ -204,7 +211,7 @@ for: user, atLeast: .user, [.take(space: PersonalRecord.Kind.successor.space, .i
                 continue
             }
             // The new account must stay known while somebody follows it.
-            if let person = person(new) { try await database.keep(person) }
+            if let person = federation.person(new) { try await database.keep(person) }
         }
     }
 }
@@ -240,7 +247,7 @@ extension BlogIndex.State {
         for (follower, followed) in [(name, new), (new, name)] {
             let follow = Fact.follow(by: follower, followed)
             transaction.add(.takeIfAny(space: follow.space, .init(follow.template)))
-            transaction.add(FederationService.endOfFollow(of: followed, by: follower))
+            transaction.add(InboxService.endOfFollow(of: followed, by: follower))
         }
         guard new.isRemote else { return }
         var block = OutboxEntry(.block, by: name.text, isByServer: true)
@@ -255,7 +262,7 @@ extension BlogIndex.State {
         let former = Fact.follow(by: follower, old)
         let taken = transaction.add(.take(space: former.space, .init(former.template)))
         if old.isRemote {
-            transaction.add(FederationService.endOfFollow(of: old, by: follower))
+            transaction.add(InboxService.endOfFollow(of: old, by: follower))
             var undo = OutboxEntry(.undoFollow, by: follower.text, isByServer: true)
             undo.to = [old.text]
             transaction.add(undo.step(object: taken.id))

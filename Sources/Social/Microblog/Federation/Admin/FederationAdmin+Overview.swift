@@ -2,7 +2,7 @@ import Federation
 import Localization
 import TupleSpace
 
-extension FederationService {
+extension FederationAdmin {
     /// The state of federation, read from the cluster. The program need not have an index.
     /// - servers: the names of the cluster's members, if the caller knows them: see `turnOn`.
     /// - cluster: the id of the cluster. A server knows it by itself.
@@ -13,16 +13,16 @@ extension FederationService {
         (overview.address, overview.problems) = try await problems(overview.setting, among: servers)
         if let setting = overview.setting, setting.state == .on {
             // The stored addresses may be those of the servers before a restore.
-            if let place = memory.place, place.address == nil, overview.problems.isEmpty {
+            if let place = federation.memory.place, place.address == nil, overview.problems.isEmpty {
                 overview.problems.append(.noAddress)
             }
-            if let own = cluster ?? memory.place?.cluster, setting.isCopy(in: own) { overview.problems.append(.copy) }
+            if let own = cluster ?? federation.memory.place?.cluster, setting.isCopy(in: own) { overview.problems.append(.copy) }
         }
         guard overview.setting != nil else { return overview }
         let follows = Template([.any, .any, .any, .literal(.string("follow"))])
         overview.followers = try await database.readAll(follows, from: FederationSpaces.people)
             .count { !(($0.tuple.fields[1].name)?.isRemote ?? true) }
-        let hosts = try await hostRecords()
+        let hosts = try await outbox.hostRecords()
         overview.silent = hosts.filter { $0.silentSince > 0 }.sorted {
             ($0.silentSince, $0.host) < ($1.silentSince, $1.host)
         }
@@ -45,13 +45,7 @@ extension FederationService {
     /// Lets the sender try a silent server at once, as if that server had sent something.
     package func tryNow(_ host: String, by administrator: Administrator) async throws {
         if case .user(let user) = administrator { guard user.role == .admin else { throw BlogError.needs(.admin) } }
-        await hear(from: host)
-    }
-
-    func hostRecords() async throws -> [HostRecord] {
-        try await database.readAll(HostRecord.template(), from: FederationSpaces.hosts).compactMap {
-            HostRecord($0.tuple.fields)
-        }
+        await outbox.hear(from: host)
     }
 
     /// The reason in a `RefusalRecord`.
@@ -72,7 +66,7 @@ extension FederationService {
 
     /// The acts that the sender has not looked at yet, or that a silent server still has to receive.
     private func waitingActs(_ silent: [HostRecord]) async throws -> Int {
-        let settled = try await settledRecord()?.act ?? 0
+        let settled = try await outbox.settledRecord()?.act ?? 0
         let sent = silent.map(\.sent).min().map { min($0, settled) } ?? settled
         var pages = PageReader(
             OutboxEntry.template, from: FederationSpaces.out, of: server,
@@ -84,9 +78,4 @@ extension FederationService {
         return count
     }
 
-    func settledRecord() async throws -> SettledRecord? {
-        let found = try await server.read(
-            SettledRecord.template, from: FederationSpaces.hosts, timeout: .none, consistency: .local)
-        return found.tuple.flatMap { SettledRecord($0.tuple.fields) }
-    }
 }

@@ -3,7 +3,7 @@ import Localization
 import TupleSpace
 
 /// How admins and operators turn federation on and off.
-extension FederationService {
+extension FederationAdmin {
     /// - servers: the names of the cluster's members. Without them, the addresses of former members count, too.
     /// - isOnlyForAllowed: whether only allowed servers may federate with this site; nil to leave this as it was.
     /// - Throws: `invalid` with the first problem that must be solved. It also throws if the address would change.
@@ -170,10 +170,10 @@ extension FederationService {
 
     /// Remembers that there is none, because each question takes an entry in the cluster's log.
     private func hasOldServers() async throws -> Bool {
-        if memory.isUpgraded.value { return false }
+        if isUpgraded.value { return false }
         do throws(Failure) {
             try await database.submit(BlogTransaction(Self.padding + Self.padding.prefix(1)))
-            memory.isUpgraded.set()
+            isUpgraded.set()
             return false
         } catch {
             guard error.code == .unsupported else { throw error }

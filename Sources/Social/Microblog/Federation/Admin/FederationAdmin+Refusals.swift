@@ -17,7 +17,7 @@ package enum RefusalReason: String, Sendable, CaseIterable {
     case rejected
 }
 
-extension FederationService {
+extension FederationAdmin {
     /// Records about servers to which no follow leads. Forged requests can name any number of hosts, so all others share the records of the host "".
     static let refusingStrangers = 300
     /// Records about all servers.
@@ -46,11 +46,11 @@ extension FederationService {
             if let record = RefusalRecord(stored.tuple.fields) { known[key(record)] = record }
         }
         var changed: [String: RefusalRecord] = [:]
-        var strangers = known.values.count { !isLinked(host: $0.host) }
+        var strangers = known.values.count { !federation.isLinked(host: $0.host) }
         for refusal in refusals.sorted(by: { key($0) < key($1) }) {
             var new = refusal
             if known[key(new)] == nil, changed[key(new)] == nil {
-                let isLinked = isLinked(host: new.host)
+                let isLinked = federation.isLinked(host: new.host)
                 let hasRoom = isLinked || strangers < Self.refusingStrangers
                 if !hasRoom || known.count + changed.count >= Self.refusals || changed.count >= Self.refusalsAtOnce {
                     new.host = ""

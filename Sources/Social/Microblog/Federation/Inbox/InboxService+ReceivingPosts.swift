@@ -2,7 +2,7 @@ import Federation
 import TupleSpace
 
 /// What people elsewhere do with their posts.
-extension FederationService {
+extension InboxService {
     /// - Returns: false if there is nothing to store: nobody here may read the post, or it is known.
     func post(
         _ note: Note, _ answered: KnownPost?, _ act: VerifiedActivity, _ transaction: inout BlogTransaction
@@ -25,7 +25,7 @@ extension FederationService {
             guard let post = state.limited[id], post.isBackfilled, state.author(ofPost: id) == name else { return nil }
             return post.tuple
         }
-        guard let tuple, let known = try await remotePost(in: tuple), known.post.isBackfilled else { return false }
+        guard let tuple, let known = try await database.remotePost(in: tuple), known.post.isBackfilled else { return false }
         var post = known.post
         post.limited?.isBackfilled = false
         transaction.replace(Template(exactly: known.fields), in: BlogSpaces.limited, with: post.fields)
@@ -36,7 +36,7 @@ extension FederationService {
     /// - Returns: false if the post cannot be stored, or the person has boosted it before.
     func boost(_ fetched: FetchedNote, by name: AccountName, _ transaction: inout BlogTransaction) async throws -> Bool {
         let stored = try await store([fetched]).first ?? nil
-        guard stored != nil, let post = post(uri: fetched.note.id), post.isForAll else { return false }
+        guard stored != nil, let post = federation.post(uri: fetched.note.id), post.isForAll else { return false }
         return try await add(.boost(by: name, post: post.id, author: AccountName(post.author)), about: post, &transaction)
     }
 
@@ -50,7 +50,7 @@ extension FederationService {
             let parent = state.parent(of: id)
             return (id, tuple, parent.map { KnownPost(id: $0.post, author: $0.author.text, isForAll: true) })
         }
-        guard let known, let (old, fields) = try await remotePost(in: known.tuple), let limited = old.limited,
+        guard let known, let (old, fields) = try await database.remotePost(in: known.tuple), let limited = old.limited,
             note.updated ?? .max > limited.remote?.updated ?? 0
         else { return false }
         guard
@@ -89,7 +89,7 @@ extension FederationService {
             guard let id = state.federation.post(uri: uri), state.author(ofPost: id) == name else { return nil }
             return state.limited[id].map { (id, $0.tuple) }
         }
-        if let known, let fields = try await remotePost(in: known.tuple)?.fields {
+        if let known, let fields = try await database.remotePost(in: known.tuple)?.fields {
             transaction.add(.take(space: BlogSpaces.limited, .init(exactly: fields)))
             for (space, fact) in try await database.facts(about: known.id).prefix(Self.factsAtOnce) {
                 transaction.add(.takeIfAny(space: space, .init(exactly: fact.tuple.fields)))

@@ -2,13 +2,15 @@ import Federation
 import TupleSpace
 
 /// Keeps other servers from filling the memory. Our servers write for them, so the tuplespace's quotas for users do not apply.
-extension FederationService {
+extension InboxService {
     /// Whether anything more from elsewhere may be stored. The last eighth of the users' memory is for people here.
     func hasRoom() async throws(Failure) -> Bool {
         let report = try await server.memory(of: [], consistency: .local)
         return report.limit == 0 || report.total < report.shared - report.shared / 8
     }
+}
 
+extension FederationMaintenance {
     /// Deletes the oldest posts from elsewhere if there are too many, or if they take more than a quarter of the users' memory.
     func limitPosts() async throws {
         let (count, memory) = index.read { ($0.federation.posts.count, $0.federation.posts.memory) }

@@ -1,5 +1,6 @@
 import Federation
 import Localization
+import Synchronization
 import TupleSpace
 
 /// Somebody who looks after the site: an admin or moderator who is signed in, or an operator with the cluster's file.
@@ -16,7 +17,7 @@ package enum Administrator: Sendable {
 }
 
 /// Rules for other servers, and for single people there.
-extension FederationService {
+extension FederationAdmin {
     /// Adds or replaces the rule for a server. If it blocks, the servers forget the people there, with everything that they did here.
     ///
     /// Moderators may make rules for single people, as they may suspend people here.
@@ -100,17 +101,6 @@ extension FederationService {
         try await change(name.text, RuleChange(.block, comment: reason), by: .user(user))
     }
 
-    /// Whether nothing may pass between this site and this person or their server.
-    package func isBlocked(_ person: RemotePerson) -> Bool { index.read { $0.federation.isBlocked(person) } }
-
-    /// Whether only followers see the posts of this person elsewhere. Mastodon calls such people limited.
-    package func isLimited(_ name: AccountName) -> Bool { index.read { $0.federation.isLimited(name) } }
-
-    /// Whether no picture may be fetched from a server.
-    package func refusesPictures(from host: String) -> Bool {
-        index.read { $0.federation.refusesPictures(from: host) }
-    }
-
     // MARK: - Checks
 
     private static func role(for host: String) -> Account.Role { host.contains("@") ? .moderator : .admin }
@@ -154,7 +144,7 @@ extension FederationService {
     /// seconds.
     private func forgetSomeBlockedPeople() async throws {
         try await database.catchUp(.local)
-        for person in index.read({ $0.federation.blockedPeople })(20) { try await forget(person.id) }
+        for person in index.read({ $0.federation.blockedPeople })(20) { try await federation.forget(person.id) }
     }
 }
 
@@ -169,7 +159,7 @@ package struct RuleList: Sendable {
     package var next: String?
 }
 
-extension FederationService {
+extension FederationAdmin {
     /// The rules in alphabetical order, as this server knows them.
     /// - Parameters:
     ///   - text: a part of the server's name or of the comment.
@@ -189,9 +179,9 @@ extension FederationService {
     /// Sorts the rules only after a change, and not while others wait for the index.
     private func sortedRules() -> [StoredRule] {
         let rules = index.read { $0.federation.setting == nil ? HostRules() : $0.federation.rules }
-        if let known = memory.rules, known.version == rules.version { return known.rules }
+        if let known = cachedRules.withLock({ $0 }), known.version == rules.version { return known.rules }
         let sorted = rules.all.values.sorted { $0.rule.host < $1.rule.host }
-        memory.rules = (rules.version, sorted)
+        cachedRules.withLock { $0 = (rules.version, sorted) }
         return sorted
     }
 
@@ -204,7 +194,7 @@ extension FederationService {
 
     /// The rules for servers that everybody may know, if an admin has published them; nil otherwise. Comments are only for admins.
     package var publishedRules: [HostRule]? {
-        guard setting?.publishesRules ?? false else { return nil }
+        guard federation.setting?.publishesRules ?? false else { return nil }
         return sortedRules().compactMap { stored in
             guard !stored.rule.host.contains("@"), [.block, .limit].contains(stored.rule.kind) else { return nil }
             return HostRule(stored.rule.kind, stored.rule.host)

@@ -10,8 +10,13 @@ package enum OutgoingNews: Sendable {
     case heard(String)
 }
 
-/// What the server that sends for the cluster needs: acts, recipients, records and the claim.
-extension FederationService {
+/// What remote instances get from this site: outbox entries, their recipients and posts, and the records of their delivery.
+package struct OutboxService: BlogService {
+    let database: BlogDatabase
+    let federation: FederationService
+    let posts: PostService
+    let notifications: NotificationService
+
     /// The work of sending for the whole cluster. Its lease is `FederationLimits.senderMilliseconds`.
     package var claimToSend: Claim { Claim([.string("sender")], in: FederationSpaces.hosts, of: database) }
 
@@ -155,6 +160,36 @@ extension FederationService {
     }
 
     // MARK: - Records
+
+    func hostRecords() async throws -> [HostRecord] {
+        try await database.readAll(HostRecord.template(), from: FederationSpaces.hosts).compactMap {
+            HostRecord($0.tuple.fields)
+        }
+    }
+
+    func settledRecord() async throws -> SettledRecord? {
+        let found = try await server.read(
+            SettledRecord.template, from: FederationSpaces.hosts, timeout: .none, consistency: .local)
+        return found.tuple.flatMap { SettledRecord($0.tuple.fields) }
+    }
+
+    /// Notes that another server has sent us something. This writes only if the server was silent.
+    package func hear(from host: String) async {
+        await log.attempt(to: "record that an instance is reachable again") {
+            let found = try await server.read(
+                HostRecord.template(of: host), from: FederationSpaces.hosts, timeout: .none, consistency: .local)
+            guard let record = found.tuple.flatMap({ HostRecord($0.tuple.fields) }), record.failures > 0 else { return }
+            let heard = HeardRecord(host: host).fields
+            var transaction = BlogTransaction()
+            transaction.add(.absent(space: FederationSpaces.hosts, .init(exactly: heard)))
+            transaction.add(.write(heard, to: FederationSpaces.hosts, lease: .milliseconds(FederationLimits.day)))
+            do {
+                try await database.commit(transaction)
+            } catch let failure as Failure where failure.code == .statementFailed {
+                // The record is there already, and the sender will see it.
+            }
+        }
+    }
 
     /// Writes the courier's records, and extends the claim in the same transaction.
     /// - Returns: false if the claim had expired. Another server may be sending then, so stop at once.

@@ -2,7 +2,7 @@ import Federation
 import TupleSpace
 
 /// Posts, as other servers may know them.
-extension FederationService {
+extension OutboxService {
     /// The id by which other servers know a post: its URL elsewhere, or the one that it has here. Nil if there is no such post, and for a post by
     /// somebody here that other servers neither get nor can fetch.
     package func uri(of post: TupleID, at site: SiteAddress) async throws -> String? {
@@ -14,7 +14,7 @@ extension FederationService {
             )
         }
         guard let tuple else { return isKnown ? site.post(post.rawValue) : nil }
-        return try await remotePost(in: tuple)?.post.limited?.remote?.uri
+        return try await database.remotePost(in: tuple)?.post.limited?.remote?.uri
     }
 
     /// The page of a quoted post on another server. Visitors of this site do not see such posts here.
@@ -29,7 +29,7 @@ extension FederationService {
             return state.limited[id]?.tuple
         }
         guard let tuple else { return nil }
-        return try await remotePost(in: tuple)?.post.limited?.remote?.page
+        return try await database.remotePost(in: tuple)?.post.limited?.remote?.page
     }
 
     /// A post of somebody here, if other servers may know of it. Private topics and posts without an account are left out.

@@ -3,13 +3,17 @@ import TupleSpace
 
 /// What the servers do in the background while federation is on, and for a week after it was turned off. Each transaction checks the present
 /// state, so all servers may do this at once.
-extension FederationService {
+struct FederationMaintenance: BlogService {
+    let database: BlogDatabase
+    let federation: FederationService
+    let federationAdmin: FederationAdmin
+
     /// Runs until the task is cancelled: makes the key and names the cluster after federation was turned on, tells followers after it was turned off,
     /// and keeps the numbers of people, posts and marks within their limits.
     func run() async {
         var (nextTidying, pauses) = (ContinuousClock.now, BackOff(from: .seconds(1), upTo: .seconds(4)))
         while !Task.isCancelled {
-            guard index.isCurrent, let setting else {
+            guard index.isCurrent, let setting = federation.setting else {
                 await waitForSetting()
                 continue
             }
@@ -48,9 +52,9 @@ extension FederationService {
 
     func runMaintenance() async throws {
         try await nameCluster()
-        if isRealSite, setting?.state == .on { _ = try await makeKey() }
-        if isRealSite, setting?.state == .off { try await dismissFollowers() }
-        for id in index.read(\.federation.rules.imports) { try await finishImport(id) }
+        if federation.isRealSite, federation.setting?.state == .on { _ = try await makeKey() }
+        if federation.isRealSite, federation.setting?.state == .off { try await dismissFollowers() }
+        for id in index.read(\.federation.rules.imports) { try await federationAdmin.finishImport(id) }
         try await forgetBlockedPeople()
         try await acceptWaitingFollowers()
         try await moveFollows()
@@ -62,8 +66,8 @@ extension FederationService {
 
     /// Adds this cluster to the setting, so that copies of the site know that they are copies.
     private func nameCluster() async throws {
-        guard let setting, setting.state == .on, setting.cluster == nil,
-            let place = memory.place, place.address == setting.address
+        guard let setting = federation.setting, setting.state == .on, setting.cluster == nil,
+            let place = federation.memory.place, place.address == setting.address
         else { return }
         var named = setting
         named.cluster = place.cluster
@@ -71,23 +75,6 @@ extension FederationService {
         try await database.commitIfMatched(
 BlogTransaction(if: .read(space: BlogSpaces.settings, .init(known)), [.replace(.guard, with: named.fields)]))
     }
-
-    /// The cluster's key; nil until a server has made it, and in builds without TLS.
-    package func signingKey() async throws -> SigningKey? {
-        var sealed = index.read { $0.federation.key?.sealed }
-        if sealed == nil {
-            let found = try await server.read(
-                Self.keyTemplate, from: BlogSpaces.settings, timeout: .none, consistency: .local)
-            sealed = found.tuple.flatMap { FederationIndex.sealedKey($0.tuple.fields) }
-        }
-        guard let sealed else { return nil }
-        if let known = memory.key, known.sealed == sealed { return known.key }
-        guard let key = SigningKey(sealed: sealed, try await database.clusterSecret()) else { return nil }
-        memory.key = (sealed, key)
-        return key
-    }
-
-    private static let keyTemplate = Template([.literal(.string("federation key")), .type(.bytes)])
 
     private func makeKey() async throws {
         guard index.read({ $0.federation.key == nil }) else { return }
@@ -98,7 +85,7 @@ BlogTransaction(if: .read(space: BlogSpaces.settings, .init(known)), [.replace(.
             try await database.commit(
 BlogTransaction(
 [
-                    .absent(space: BlogSpaces.settings, .init(Self.keyTemplate)),
+                    .absent(space: BlogSpaces.settings, .init(FederationService.keyTemplate)),
                     .write([.string("federation key"), .bytes(sealed)], to: BlogSpaces.settings),
                 ]))
         } catch let failure as Failure where failure.code == .statementFailed {
@@ -140,7 +127,7 @@ BlogTransaction(
         let (blocks, find) = index.read { ($0.federation.blocks, $0.federation.blockedPeople) }
         let people = find(100)
         if people.isEmpty { index.change { $0.federation.noteNobodyBlocked(at: blocks) } }
-        for person in people { try await forget(person.id) }
+        for person in people { try await federation.forget(person.id) }
     }
 
     /// Gives people a lease whom no follow links to anybody here any more. Without one, they would stay for ever.
@@ -165,7 +152,7 @@ BlogTransaction(
         while let person = maintenance.lost.last {
             let name = AccountName(person.name)
             let isMissed = index.read { $0.hasPosts(by: name) || $0.federation.isLinked(name) }
-            if isMissed, !isBlocked(person), self.person(name) == nil { try await remember(person) }
+            if isMissed, !federation.isBlocked(person), federation.person(name) == nil { try await federation.remember(person) }
             maintenance.lost.removeLast()
         }
     }

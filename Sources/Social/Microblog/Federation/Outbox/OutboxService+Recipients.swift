@@ -1,7 +1,7 @@
 import Federation
 import TupleSpace
 
-extension FederationService: Recipients {
+extension OutboxService: Recipients {
     package func hosts(for act: OutboxEntry) -> Set<String> { index.read { $0.hosts(for: act) } }
 
     package func isRecipient(_ host: String, of act: OutboxEntry) -> Bool {

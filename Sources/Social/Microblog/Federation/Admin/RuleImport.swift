@@ -78,7 +78,7 @@ package struct RuleImport: Sendable {
     }
 }
 
-extension FederationService {
+extension FederationAdmin {
     /// How long somebody can look at a list before they apply it.
     private static let importMilliseconds: UInt64 = 3_600_000
 
@@ -150,7 +150,7 @@ extension FederationService {
                 continue
             }
             // A server's people may have another host in their names. A program without an index knows only the names.
-            let places = [other.text.lowercased(), person(other)?.host].compactMap { $0 }
+            let places = [other.text.lowercased(), federation.person(other)?.host].compactMap { $0 }
             if places.contains(where: after.blocks), !places.contains(where: before.blocks) {
                 counts[own, default: 0] += 1
             }

@@ -7,7 +7,7 @@ import TupleSpace
 ///
 /// Several servers may do this at the same time. So a transaction fails if another server has just stored the same post, the answered post, or an
 /// answer. Then this server looks again.
-extension FederationService {
+extension InboxService {
     private static let postLease = Timeout.milliseconds(FederationLimits.postMilliseconds)
     private static let tries = 8
 
@@ -33,7 +33,7 @@ extension FederationService {
             case .unknown: break
             }
             // Who else may read the post would be a guess.
-            guard [.public, .unlisted].contains(note.audience), !isBlocked(author), setting?.state == .on else {
+            guard [.public, .unlisted].contains(note.audience), !federation.isBlocked(author), federation.setting?.state == .on else {
                 return nil
             }
             guard try await hasRoom() else { return nil }
@@ -41,7 +41,7 @@ extension FederationService {
             guard try await self.steps(toStore: note, answering: nil, by: author, isFetched: true, &transaction) else {
                 return nil
             }
-            try await self.steps(toRemember: author, in: &transaction, isLinked: isLinked(author.name))
+            try await federation.steps(toRemember: author, in: &transaction, isLinked: federation.isLinked(author.name))
             do {
                 try await database.commit(transaction)
             } catch let failure as Failure where failure.code == .statementFailed {
@@ -68,11 +68,6 @@ extension FederationService {
         // Another server may have stored the post a moment ago.
         try await database.catchUp(.local)
         return index.read { $0.federation.post(uri: uri) }.map { .here($0) } ?? .gone
-    }
-
-    /// The post in a tuple, as this server's tuplespace has it, with the fields of the tuple.
-    func remotePost(in tuple: UInt64) async throws(Failure) -> (post: Post, fields: [Value])? {
-        try await database.limitedPosts(in: [tuple]).first
     }
 
     // MARK: - Marks
@@ -161,7 +156,7 @@ extension FederationService {
     private func parent(
         of note: Note, _ known: KnownPost?, by person: RemotePerson, _ transaction: inout BlogTransaction
     ) async throws -> (post: KnownPost?, uri: String?) {
-        var found = known ?? note.inReplyTo.flatMap { post(uri: $0) }
+        var found = known ?? note.inReplyTo.flatMap { federation.post(uri: $0) }
         let here = index.read(\.federation.site)?.host
         let uri = note.inReplyTo.flatMap { uri -> String? in
             let host = RemotePerson.host(of: uri)
@@ -169,14 +164,14 @@ extension FederationService {
         }
         if found == nil, let uri {
             switch try await presence(of: uri) {
-            case .here: found = post(uri: uri)
+            case .here: found = federation.post(uri: uri)
             case .gone: break
             case .unknown:
                 transaction.add(.absent(space: FederationSpaces.marks, .init(exactly: [.bytes(Self.mark(of: uri))])))
             }
         }
         // An answer would reveal the topic of a post that its author may not read.
-        if let post = found, !post.isForAll, !AccountName(post.author).isRemote, !mayRead(post.id, person.name) {
+        if let post = found, !post.isForAll, !AccountName(post.author).isRemote, !federation.mayRead(post.id, person.name) {
             found = nil
         }
         return (found, uri)
@@ -239,7 +234,12 @@ extension FederationService {
 }
 
 extension BlogDatabase {
-    fileprivate func limitedPosts(in tuples: [UInt64]) async throws(Failure) -> [(post: Post, fields: [Value])] {
+    /// The post in a tuple, as this server's tuplespace has it, with the fields of the tuple.
+    func remotePost(in tuple: UInt64) async throws(Failure) -> (post: Post, fields: [Value])? {
+        try await limitedPosts(in: [tuple]).first
+    }
+
+    private func limitedPosts(in tuples: [UInt64]) async throws(Failure) -> [(post: Post, fields: [Value])] {
         let found = try await store.find(
             tuples.map { TupleID($0) }, matching: LimitedPost.template, in: BlogSpaces.limited,
             as: .user(BlogSpaces.server))

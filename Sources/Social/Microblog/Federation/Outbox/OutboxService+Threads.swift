@@ -2,7 +2,7 @@ import Federation
 import TupleSpace
 
 /// How threads go on at other servers.
-extension FederationService {
+extension OutboxService {
     /// The answers that are looked at to find the public ones.
     private static let examinedAnswers = 1_000
 
@@ -29,8 +29,8 @@ extension FederationService {
     /// The id of the post that a post from elsewhere answers, if that is not here.
     package func missingParent(of post: TupleID) async throws -> String? {
         let tuple = index.read { $0.federation.posts[post.rawValue] == nil ? nil : $0.limited[post.rawValue]?.tuple }
-        guard let tuple, let parent = try await remotePost(in: tuple)?.post.limited?.remote?.answers,
-            self.post(uri: parent) == nil
+        guard let tuple, let parent = try await database.remotePost(in: tuple)?.post.limited?.remote?.answers,
+            federation.post(uri: parent) == nil
         else { return nil }
         return parent
     }

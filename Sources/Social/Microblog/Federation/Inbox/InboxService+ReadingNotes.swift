@@ -3,7 +3,7 @@ import Federation
 import TupleSpace
 
 /// Makes posts of the notes that other servers send.
-extension FederationService {
+extension InboxService {
     static let longestAddress = 600
     /// The people whom one note can name.
     private static let peoplePerNote = 500

@@ -1,0 +1,20 @@
+import Synchronization
+
+/// What admins and operators do with federation: turn it on and off, make rules, and look at its state.
+package final class FederationAdmin: BlogService {
+    let database: BlogDatabase
+    let accounts: AccountService
+    let federation: FederationService
+    let outbox: OutboxService
+    /// The sorted rules, with the version from which they were made.
+    let cachedRules = Mutex<(version: HostRules.Version, rules: [StoredRule])?>(nil)
+    /// Set when no server of an earlier version is left. None can join after that.
+    let isUpgraded = Latch()
+
+    init(database: BlogDatabase, accounts: AccountService, federation: FederationService, outbox: OutboxService) {
+        self.database = database
+        self.accounts = accounts
+        self.federation = federation
+        self.outbox = outbox
+    }
+}

@@ -1,0 +1,72 @@
+import Federation
+import TupleSpace
+
+/// What this server knows of remote users and posts, and of the rules for them.
+extension FederationService: KnownState {
+    package var ownAddress: SiteAddress? { index.read { $0.federation.site } }
+    package func person(id: String) -> RemotePerson? { index.read { $0.federation.person(id: id) } }
+    package func person(keyID: String) -> RemotePerson? { index.read { $0.federation.person(keyID: keyID) } }
+    package func isHere(_ name: String) -> Bool { index.read { $0.isActiveHere(AccountName(name)) } }
+
+    package func post(uri: String) -> KnownPost? {
+        index.read { state in
+            let id: UInt64
+            if case .post(let own)? = state.federation.site?.target(of: uri) {
+                id = own
+            } else if let known = state.federation.post(uri: uri) {
+                id = known
+            } else {
+                return nil
+            }
+            guard let author = state.author(ofPost: id) else { return nil }
+            let isForAll = state.federation.posts[id] == nil ? state.isPublic(id) : state.isForAll(id)
+            var known = KnownPost(id: id, author: author.text, isForAll: isForAll)
+            known.isFetched = state.federation.posts[id] != nil && state.limited[id]?.isBackfilled ?? false
+            return known
+        }
+    }
+
+    package func isBlocked(host: String) -> Bool { index.read { $0.federation.isBlocked(host) } }
+
+    package func isBlocked(_ name: String, _ other: String) -> Bool {
+        index.read { $0.blocks(AccountName(name), AccountName(other)) }
+    }
+
+    package func isLinked(_ name: String) -> Bool { index.read { $0.federation.isLinked(AccountName(name)) } }
+
+    /// The first posts may arrive before the answer to a follow, so people who have not answered count, too.
+    package func isFollowed(_ name: String) -> Bool { index.read { $0.isWanted(AccountName(name)) } }
+
+    package func hasAsked(_ name: String, toFollow other: String) -> Bool {
+        // A server that has just started does not know all follows. `accept` asks the cluster.
+        guard index.isCurrent else { return isHere(name) }
+        let (name, other) = (AccountName(name), AccountName(other))
+        return index.read { $0.hasAsked(name, toFollow: other) || $0.followers[other]?[name] != nil }
+    }
+
+    package func follow(of other: String, by name: String) -> UInt64? {
+        index.read { $0.askedFollow(of: AccountName(other), by: AccountName(name)) }
+    }
+
+    package func mayRead(_ post: UInt64, _ name: String) -> Bool {
+        index.read { $0.mayReadElsewhere(post, AccountName(name)) }
+    }
+
+    package func aliases(of name: String) -> [String] {
+        index.read { $0.aliases(of: AccountName(name)).map(\.account) }
+    }
+
+    /// Whether a follow links anybody at another server to a person here.
+    package func isLinked(host: String) -> Bool { index.read { $0.federation.isLinked(host: host) } }
+
+    /// Whether nothing may pass between this site and this person or their server.
+    package func isBlocked(_ person: RemotePerson) -> Bool { index.read { $0.federation.isBlocked(person) } }
+
+    /// Whether only followers see the posts of this person elsewhere. Mastodon calls such people limited.
+    package func isLimited(_ name: AccountName) -> Bool { index.read { $0.federation.isLimited(name) } }
+
+    /// Whether no picture may be fetched from a server.
+    package func refusesPictures(from host: String) -> Bool {
+        index.read { $0.federation.refusesPictures(from: host) }
+    }
+}
