@@ -59,6 +59,8 @@ package final class Microblog: Sendable {
         #else
         package var sendsRequests = false
         #endif
+        /// Tells how remote instances reach this server. Commands have no place, and do not federate.
+        package var place: @Sendable () async -> FederationPlace? = { nil }
         /// Receives warnings for operators: see `FailureLog`.
         package var log: @Sendable (String) -> Void = { _ in }
 
@@ -87,7 +89,7 @@ package final class Microblog: Sendable {
         (self.posts, self.accounts, self.moderation) = (posts, accounts, moderation)
         relationships = RelationshipService(database: database, timelines: timelines)
         notifications = NotificationService(database: database, timelines: timelines, moderation: moderation)
-        federation = FederationService(database: database)
+        federation = FederationService(database: database, place: settings.place)
         inbox = InboxService(database: database, federation: federation, posts: posts, moderation: moderation)
         outbox = OutboxService(database: database, federation: federation, posts: posts, notifications: notifications)
         federationAdmin = FederationAdmin(database: database, accounts: accounts, federation: federation, outbox: outbox)

@@ -27,7 +27,6 @@ package final class FederationHTTP: Sendable {
     let limits: RequestLimits
     let logger: Logger
     let times: Times
-    let place: @Sendable () async -> FederationPlace
     /// The number of servers that look at a task before this one. It depends on the given number.
     let turn: @Sendable (UInt64) async -> Int
     let client: FederationClient
@@ -45,15 +44,13 @@ package final class FederationHTTP: Sendable {
     /// - Parameters:
     ///   - hosts: hosts in private networks that may be reached, too.
     ///   - directory: the place for copies of pictures; nil for a temporary one.
-    ///   - place: how other servers reach this one.
     ///   - turn: the number of servers that look at a task before this one. It depends on the given number.
     package init(
         microblog: Microblog, hosts: [OutgoingHost], limits: RequestLimits, logger: Logger, directory: String? = nil,
-        times: Times = Times(), place: @escaping @Sendable () async -> FederationPlace,
-        turn: @escaping @Sendable (UInt64) async -> Int
+        times: Times = Times(), turn: @escaping @Sendable (UInt64) async -> Int
     ) {
         (self.microblog, self.limits, self.logger, self.times) = (microblog, limits, logger, times)
-        (self.place, self.turn) = (place, turn)
+        self.turn = turn
         var fetches = OutgoingHTTP.Limits()
         // The beginning of a page is enough to find its document. What is left of a long document is none, and is refused.
         (fetches.connections, fetches.cutsReplies) = (FederationClient.connections, true)
@@ -61,7 +58,8 @@ package final class FederationHTTP: Sendable {
             microblog: microblog, http: OutgoingHTTP(reach: .publicHosts(and: hosts), limits: fetches))
         received = ReceivedActivities(microblog.inbox)
         refusals = Refusals(microblog, pause: times.refusals)
-        finder = RemoteResolver(microblog: microblog, client: client, place: place)
+        finder = RemoteResolver(microblog: microblog, client: client)
+        microblog.federation.use(finder)
         signers = KnownSigners(microblog: microblog, client: client)
         pictures = PictureProxy(
             microblog: microblog, http: OutgoingHTTP(reach: .publicHosts(and: hosts)),
@@ -77,7 +75,7 @@ package final class FederationHTTP: Sendable {
     /// What this server may do now. While its index lacks anything that the cluster has, others must wait: they would take a person or post that is
     /// missing for one that does not exist, and never ask again.
     func state() async -> FederationState {
-        let state = microblog.federation.state(in: await place())
+        let state = await microblog.federation.state()
         return microblog.index.isComplete ? state : .paused(.starting)
     }
 

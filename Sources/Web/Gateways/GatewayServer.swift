@@ -98,7 +98,11 @@ package struct GatewayServer: Sendable {
         self.openRequests = openRequests
         let positions = LatestPosition()
         let metrics = HTTPMetrics()
-        microblog = Microblog(store: store, settings: configuration.microblog)
+        var settings = configuration.microblog
+        settings.place = { [address = configuration.publicAddress?.description] in
+            await FederationPlace(address: address, cluster: "\(cluster.snapshot().id)")
+        }
+        microblog = Microblog(store: store, settings: settings)
         streams = MastodonStreams(microblog: microblog)
         push = PushDelivery(
             microblog: microblog, http: OutgoingHTTP(reach: .publicHosts(and: configuration.outgoingHosts)),
@@ -109,12 +113,9 @@ package struct GatewayServer: Sendable {
             pages: LinkedPages(hosts: configuration.previewHosts, address: configuration.publicAddress?.description),
             turn: configuration.previewTurn, logger: logger, place: { await cluster.snapshot().place(for: $0) })
         let limits = RequestLimits(isOn: configuration.limitsRequests)
-        let federationPlace = { @Sendable [address = configuration.publicAddress?.description] in
-            await FederationPlace(address: address, cluster: "\(cluster.snapshot().id)")
-        }
         federation = FederationHTTP(
             microblog: microblog, hosts: configuration.outgoingHosts, limits: limits, logger: logger,
-            directory: configuration.microblog.directory, times: configuration.federationTimes, place: federationPlace,
+            directory: configuration.microblog.directory, times: configuration.federationTimes,
             turn: { await cluster.snapshot().place(for: $0) })
         let certificate = try configuration.certificate.map {
             try WebCertificate($0, logger: logger)
@@ -141,7 +142,7 @@ package struct GatewayServer: Sendable {
         let request = RequestRoute(store: store, timeout: configuration.legacyTimeout)
         let mastodon = MastodonAPI(
             microblog: microblog, limits: limits, passwords: passwords, openRequests: openRequests, streams: streams,
-            heartbeat: configuration.heartbeat, place: federationPlace)
+            heartbeat: configuration.heartbeat)
         var routes = Routes()
         for table in [
             tuples.routes, operations.routes, request.routes, pages.routes, mastodon.routes, federation.routes,

@@ -16,19 +16,16 @@ package struct MastodonAPI: Sendable {
     let openRequests: OpenRequests
     let streams: MastodonStreams
     let heartbeat: Duration
-    /// How other servers reach this one.
-    let place: @Sendable () async -> FederationPlace
     let avatars = AvatarCache()
     private let kept = ResponseCache<Response>()
     private let keptForSessions = ResponseCache<Response>()
 
     package init(
         microblog: Microblog, limits: RequestLimits, passwords: PasswordGuard, openRequests: OpenRequests,
-        streams: MastodonStreams, heartbeat: Duration, place: @escaping @Sendable () async -> FederationPlace
+        streams: MastodonStreams, heartbeat: Duration
     ) {
         (self.microblog, self.limits, self.passwords) = (microblog, limits, passwords)
         (self.openRequests, self.streams, self.heartbeat) = (openRequests, streams, heartbeat)
-        self.place = place
     }
 
     package var routes: Routes {

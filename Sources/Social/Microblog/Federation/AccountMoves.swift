@@ -184,7 +184,6 @@ extension FederationMaintenance {
 
     /// Moves the follows of people here to the new accounts of those who have moved. Each transaction moves some, and all servers may do this at once.
     func moveFollows() async throws {
-        guard federation.isRealSite, federation.setting?.state == .on else { return }
         let moves = index.read { state in
             state.requests.successors.keys.compactMap { old -> (old: AccountName, new: AccountName)? in
                 guard state.isWanted(old), let new = state.successor(of: old) else { return nil }

@@ -5,7 +5,7 @@ import Timeouts
 import TupleSpace
 
 /// Contacts other servers for people here. `FederationHTTP` provides this.
-package protocol RemoteFinder: Sendable {
+package protocol RemoteFinder: AnyObject, Sendable {
     /// Finds a person or post, and stores what it finds.
     func find(_ address: RemoteAddress) async -> RemoteFinding
     /// Fetches a profile and the latest posts, if they are old. Returns soon, even if the server does not answer.
@@ -35,15 +35,14 @@ extension FederationService {
     /// The same profile or thread is fetched at most once in this time.
     private static let refreshMilliseconds: UInt64 = 600_000
 
-    /// Does nothing until `FederationHTTP` has started.
+    /// Sets the finder for as long as the caller keeps it.
     package func use(_ finder: any RemoteFinder) { memory.finder = finder }
 
     /// Finds the person or post whose full name or URL somebody typed or pasted.
     /// - Returns: nil if the text is no such address, or federation is off.
     /// - Throws: the reason in words, if nothing is found.
     package func find(_ text: String, by user: SignedInUser) async throws -> RemoteFinding? {
-        guard let place = memory.place, case .on(let site) = state(in: place),
-            let address = RemoteAddress(text, at: site)
+        guard case .on(let site) = await state(), let address = RemoteAddress(text, at: site)
         else { return nil }
         let host = address.host
         let isBlocked = if case .name(let name) = address { isBlocked(host: name) } else { isBlocked(host: host) }
@@ -123,7 +122,7 @@ extension FederationService {
 
     /// Lets the finder do something, unless it has done all of that a moment ago. Returns soon, and the work goes on.
     private func ask(about reasons: [String], _ body: @escaping @Sendable (any RemoteFinder) async -> Void) async {
-        guard let place = memory.place, case .on = state(in: place), let finder = memory.finder else { return }
+        guard case .on = await state(), let finder = memory.finder else { return }
         let now = clock.now
         let isNew = memory.refreshes.withLock { requests in
             var isNew = false

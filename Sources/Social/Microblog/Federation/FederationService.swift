@@ -7,14 +7,18 @@ import TupleSpace
 /// `FederationAdmin` and `FederationMaintenance` build on it, and `FederationHTTP` does the requests.
 package struct FederationService: BlogService {
     let database: BlogDatabase
+    /// Tells how remote instances reach this server; nil in commands.
+    let place: @Sendable () async -> FederationPlace?
     let memory = FederationMemory()
 
     /// The setting as this server's index has it; nil if federation was never turned on.
     package var setting: FederationSetting? { index.read { $0.federation.setting?.setting } }
 
     /// What this server may do now.
-    package func state(in place: FederationPlace) -> FederationState {
-        memory.place = place
+    package func state() async -> FederationState { await place().map(state(in:)) ?? .off }
+
+    /// What a server in this place may do now.
+    func state(in place: FederationPlace) -> FederationState {
         guard let (id, setting) = index.read({ $0.federation.setting }), let site = SiteAddress(setting.address) else {
             // Other servers take a wrong "off" for a permanent answer.
             return index.isComplete ? .off : .paused(.starting)
@@ -33,18 +37,16 @@ package struct FederationService: BlogService {
     }
 
     /// The reason why this server does not federate although federation is on; nil if there is none.
-    /// - cluster: the id of this server's cluster.
-    package func interruption(in cluster: String) -> FederationProblem? {
-        guard let setting, setting.state == .on else { return nil }
-        if setting.isCopy(in: cluster) { return .copy }
-        guard let place = memory.place, case .paused(let problem) = state(in: place) else { return nil }
+    package func interruption() async -> FederationProblem? {
+        guard let setting, setting.state == .on, let place = await place() else { return nil }
+        if setting.isCopy(in: place.cluster) { return .copy }
+        guard case .paused(let problem) = state(in: place) else { return nil }
         return problem
     }
 
-    /// Whether this server's cluster is the real site, as far as `state(in:)` was asked.
-    var isRealSite: Bool {
-        guard let place = memory.place else { return false }
-        return switch state(in: place) {
+    /// Whether this server's cluster is the real site, and not a restored copy.
+    func isRealSite() async -> Bool {
+        switch await state() {
         case .on, .ending: true
         case .off, .paused: false
         }
@@ -70,23 +72,21 @@ package struct FederationService: BlogService {
 
 /// What the service keeps in memory.
 final class FederationMemory: Sendable {
-    private let lastPlace = Mutex<FederationPlace?>(nil)
+    /// The finder holds the microblog, so a strong reference would be a cycle.
+    private struct WeakFinder: Sendable {
+        weak var finder: (any RemoteFinder)?
+    }
+
     private let lastKey = Mutex<(sealed: [UInt8], key: SigningKey)?>(nil)
-    private let currentFinder = Mutex<(any RemoteFinder)?>(nil)
+    private let currentFinder = Mutex(WeakFinder())
     /// The searches of people here.
     let searches = Mutex(RecentRequests())
     /// The profiles and threads that were fetched. There may be too many to remember, and people must still be able to search.
     let refreshes = Mutex(RecentRequests())
 
     var finder: (any RemoteFinder)? {
-        get { currentFinder.withLock { $0 } }
-        set { currentFinder.withLock { $0 = newValue } }
-    }
-
-    /// The last place for which somebody asked. Only `FederationHTTP` knows the cluster and the address of this server.
-    var place: FederationPlace? {
-        get { lastPlace.withLock { $0 } }
-        set { lastPlace.withLock { $0 = newValue } }
+        get { currentFinder.withLock { $0.finder } }
+        set { currentFinder.withLock { $0.finder = newValue } }
     }
 
     /// The cluster's key, with the bytes from which it was opened. Each delivery needs the key.

@@ -1,31 +1,26 @@
 import Federation
 import Microblog
-import Synchronization
 import Timeouts
 import TupleSpace
 
 /// Finds people and posts at other servers, because somebody here looks for them or reads them.
-final class RemoteResolver: Sendable {
+final class RemoteResolver: RemoteFinder {
     /// How long somebody waits for a search, and for a page that can be shown without the answer, too.
     private static let timeout = (search: Duration.seconds(9), page: Duration.milliseconds(1_800))
 
     private let microblog: Microblog
     private let client: FederationClient
-    private let place: @Sendable () async -> FederationPlace
     private let background: BackgroundWork
 
     private var federation: FederationService { microblog.federation }
 
-    init(
-        microblog: Microblog, client: FederationClient, background: BackgroundWork = BackgroundWork(),
-        place: @escaping @Sendable () async -> FederationPlace
-    ) {
-        (self.microblog, self.client, self.background, self.place) = (microblog, client, background, place)
+    init(microblog: Microblog, client: FederationClient, background: BackgroundWork = BackgroundWork()) {
+        (self.microblog, self.client, self.background) = (microblog, client, background)
     }
 
     /// This site's address; nil if it does not federate now.
     private func site() async -> SiteAddress? {
-        if case .on(let site) = federation.state(in: await place()) { site } else { nil }
+        if case .on(let site) = await federation.state() { site } else { nil }
     }
 
     // MARK: - For people here
@@ -121,17 +116,3 @@ final class RemoteResolver: Sendable {
     }
 }
 
-/// Lets the microblog use a finder while this server runs. The finder has the microblog, so neither would ever be freed otherwise.
-final class OpenFinder: RemoteFinder {
-    private let finder: Mutex<RemoteResolver?>
-
-    init(_ finder: RemoteResolver) { self.finder = Mutex(finder) }
-
-    func close() { finder.withLock { $0 = nil } }
-
-    private var open: RemoteResolver? { finder.withLock { $0 } }
-
-    func find(_ address: RemoteAddress) async -> RemoteFinding { await open?.find(address) ?? .silence }
-    func refresh(_ person: RemotePerson) async { await open?.refresh(person) }
-    func completeThread(around post: TupleID) async { await open?.completeThread(around: post) }
-}

@@ -15,16 +15,13 @@ extension FederationHTTP {
     /// Delivers acts to other servers whenever it is this server's turn, until the task is cancelled.
     package func run() async {
         let mentions = MentionSearch(microblog: microblog, client: client, limits: limits)
-        let finder = OpenFinder(self.finder)
-        microblog.federation.use(finder)
-        defer { finder.close() }
         await withDiscardingTaskGroup { group in
             group.addTask { await mentions.run() }
             group.addTask { [refusals] in await refusals.run() }
             var problem: FederationProblem?
             while !Task.isCancelled {
                 // The state also depends on this server's address and on its index. No event tells when these change, so look again after a while.
-                switch microblog.federation.state(in: await place()) {
+                switch await microblog.federation.state() {
                 case .on(let site), .ending(let site):
                     problem = nil
                     await microblog.outbox.waitForWork()

@@ -92,7 +92,7 @@ extension MastodonAPI {
     private func federatedSite() async throws -> SiteAddress? {
         // The index may also lack the person.
         guard microblog.index.isComplete else { throw APIError.busy("this server is starting") }
-        return switch microblog.federation.state(in: await place()) {
+        return switch await microblog.federation.state() {
         case .on(let site), .ending(let site): site
         case .off, .paused: nil
         }

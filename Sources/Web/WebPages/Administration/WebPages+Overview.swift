@@ -75,7 +75,7 @@ extension WebPages {
             let path = AdminPage.backups.rawValue + "#undone"
             lines.insert(.init(path, say("What the restore undid"), say.number(undone), isWarning: true), at: 0)
         }
-        let interruption = microblog.federation.interruption(in: "\(status.id)")
+        let interruption = await microblog.federation.interruption()
         if let interruption {
             let state = interruption == .copy ? say("Paused") : say("Interrupted")
             lines.insert(.init(AdminPage.federation.rawValue, say("Federation"), state, isWarning: true), at: 0)

@@ -21,7 +21,7 @@ struct FederatedMicroblog {
 
     /// Gives the body the people of `TestMicroblog`, with federation turned on.
     static func use(memoryLimit: UInt64 = 0, _ body: (FederatedMicroblog) async throws -> Void) async throws {
-        try await TestMicroblog.use(memoryLimit: memoryLimit) { test in
+        try await TestMicroblog.use(memoryLimit: memoryLimit, { $0.place = { Self.place } }) { test in
             let site = FederatedMicroblog(
                 test: test, alice: try await test.signIn("alice"), bob: try await test.signIn("bob"))
             try await site.prepare()
@@ -36,8 +36,7 @@ struct FederatedMicroblog {
         #expect(try await blog.site.remember(address: Self.address, of: "a"))
         let key: [Value] = [.string("federation key"), .bytes([1])]
         try await blog.database.commit(BlogTransaction([.write(key, to: BlogSpaces.settings)]))
-        _ = federation.state(in: Self.place)
-    }
+        }
 
     /// The acts that other servers must learn of, without those that this function returned before.
     func takeActs() async throws -> [OutboxEntry] {

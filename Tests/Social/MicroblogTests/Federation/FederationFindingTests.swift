@@ -72,9 +72,12 @@ struct FederationFindingTests {
             }
             await expectProblem(.tooMany) { _ = try await federation.find("@cy@c.example", by: site.bob) }
             #expect(try await federation.find("@cy@c.example", by: site.alice) != nil)
+            #expect(finder.questions == 31)
             for (answer, kind) in [(RemoteFinding.nothing, BlogError.Kind.notFound), (.silence, .outOfOrder)] {
-                federation.use(Finder(answer))
+                let other = Finder(answer)
+                federation.use(other)
                 await expectProblem(kind) { _ = try await federation.find("@dan@d.example", by: site.alice) }
+                #expect(other.questions == 1)
             }
             try await site.federationAdmin.turnOff(by: site.alice)
             #expect(try await federation.find("@cy@c.example", by: site.alice) == nil)

@@ -105,7 +105,6 @@ struct FederationReadingTests {
         try await Site.use { site in
             let (bea, other) = (Site.person("bea"), Microblog(store: site.test.store))
             try await site.test.following(other) {
-                _ = other.federation.state(in: Site.place)
                 for number in 1...20 {
                     let root = try Site.note("one", id: "https://b.example/r/\(number)")
                     var answer = try Site.note("two", id: "https://b.example/a/\(number)")

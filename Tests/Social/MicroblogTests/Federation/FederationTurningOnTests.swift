@@ -1,5 +1,6 @@
 import Federation
 @testable import Microblog
+import Synchronization
 import Testing
 import TupleSpace
 
@@ -69,9 +70,14 @@ struct FederationTurningOnTests {
         }
     }
 
+    private final class Place: Sendable {
+        let current = Mutex(FederatedMicroblog.place)
+    }
+
     @Test("the cluster gets a key, and a restored copy sends nothing")
     func copy() async throws {
-        try await TestMicroblog.use { test in
+        let place = Place()
+        try await TestMicroblog.use({ $0.place = { place.current.withLock { $0 } } }) { test in
             let (federation, alice) = (test.microblog.federation, try await test.signIn("alice"))
             #expect(federation.state(in: FederatedMicroblog.place) == .off)
             #expect(try await test.microblog.site.remember(address: FederatedMicroblog.address, of: "a"))
@@ -86,6 +92,9 @@ struct FederationTurningOnTests {
             #expect(federation.state(in: FederatedMicroblog.place) == .on(site))
             let copy = FederationPlace(address: FederatedMicroblog.address, cluster: "c2")
             #expect(federation.state(in: copy) == .paused(.copy))
+            #expect(await federation.interruption() == nil, "asking about another place changes nothing")
+            place.current.withLock { $0 = copy }
+            #expect(await federation.interruption() == .copy)
             #expect(try await test.microblog.federationAdmin.overview().problems == [.copy])
             // An admin says that the copy is now the real site.
             try await test.microblog.federationAdmin.turnOn(by: alice)
@@ -105,7 +114,6 @@ struct FederationTurningOnTests {
             #expect(site.federation.state(in: FederatedMicroblog.place) == .ending(address))
             let copy = FederationPlace(address: FederatedMicroblog.address, cluster: "c2")
             #expect(site.federation.state(in: copy) == .off)
-            _ = site.federation.state(in: FederatedMicroblog.place)
             _ = try await site.post("for us alone")
             try? await site.federationMaintenance.runMaintenance()
             var acts: [OutboxEntry] = []

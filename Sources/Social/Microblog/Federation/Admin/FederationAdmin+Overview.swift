@@ -12,11 +12,12 @@ extension FederationAdmin {
         overview.setting = try await database.federationSetting(.linearizable)?.setting
         (overview.address, overview.problems) = try await problems(overview.setting, among: servers)
         if let setting = overview.setting, setting.state == .on {
+            let place = await federation.place()
             // The stored addresses may be those of the servers before a restore.
-            if let place = federation.memory.place, place.address == nil, overview.problems.isEmpty {
+            if let place, place.address == nil, overview.problems.isEmpty {
                 overview.problems.append(.noAddress)
             }
-            if let own = cluster ?? federation.memory.place?.cluster, setting.isCopy(in: own) { overview.problems.append(.copy) }
+            if let own = cluster ?? place?.cluster, setting.isCopy(in: own) { overview.problems.append(.copy) }
         }
         guard overview.setting != nil else { return overview }
         let follows = Template([.any, .any, .any, .literal(.string("follow"))])

@@ -8,7 +8,6 @@ extension FederationMaintenance {
 
     /// Tells people elsewhere that their follows count now, because the person here accepts everybody.
     func acceptWaitingFollowers() async throws {
-        guard federation.isRealSite, federation.setting?.state == .on else { return }
         for (id, record) in index.read(\.requests.accepting).sorted(by: { $0.key < $1.key }).prefix(10) {
             guard record.values.count == 1, let start = record.values[0].id else { continue }
             let known = Transaction.TemplateExpression(record.template)

@@ -52,12 +52,15 @@ struct FederationMaintenance: BlogService {
 
     func runMaintenance() async throws {
         try await nameCluster()
-        if federation.isRealSite, federation.setting?.state == .on { _ = try await makeKey() }
-        if federation.isRealSite, federation.setting?.state == .off { try await dismissFollowers() }
+        let isRealSite = await federation.isRealSite()
+        if isRealSite, federation.setting?.state == .on { _ = try await makeKey() }
+        if isRealSite, federation.setting?.state == .off { try await dismissFollowers() }
         for id in index.read(\.federation.rules.imports) { try await federationAdmin.finishImport(id) }
         try await forgetBlockedPeople()
-        try await acceptWaitingFollowers()
-        try await moveFollows()
+        if isRealSite, federation.setting?.state == .on {
+            try await acceptWaitingFollowers()
+            try await moveFollows()
+        }
         try await renewPeople()
         try await limitPosts()
     }
@@ -67,7 +70,7 @@ struct FederationMaintenance: BlogService {
     /// Adds this cluster to the setting, so that copies of the site know that they are copies.
     private func nameCluster() async throws {
         guard let setting = federation.setting, setting.state == .on, setting.cluster == nil,
-            let place = federation.memory.place, place.address == setting.address
+            let place = await federation.place(), place.address == setting.address
         else { return }
         var named = setting
         named.cluster = place.cluster
