@@ -90,8 +90,8 @@ package final class Microblog: Sendable {
         relationships = RelationshipService(database: database, timelines: timelines)
         notifications = NotificationService(database: database, timelines: timelines, moderation: moderation)
         federation = FederationService(database: database, place: settings.place)
-        inbox = InboxService(database: database, federation: federation, posts: posts, moderation: moderation)
-        outbox = OutboxService(database: database, federation: federation, posts: posts, notifications: notifications)
+        inbox = InboxService(database: database, federation: federation, moderation: moderation)
+        outbox = OutboxService(database: database, federation: federation, timelines: timelines)
         federationAdmin = FederationAdmin(database: database, accounts: accounts, federation: federation, outbox: outbox)
         federationMaintenance = FederationMaintenance(database: database, federation: federation, federationAdmin: federationAdmin)
         previews = PreviewService(database: database, pictures: pictures, turns: importTurns)
@@ -105,7 +105,7 @@ package final class Microblog: Sendable {
 
     /// Runs the index, the search and all background work until the task is cancelled.
     package func run() async {
-        async let index: Void = index.follow(database.store)
+        async let index: Void = self.index.follow(database.store) { self.log.record($0, failingTo: "update the index") }
         async let policies: Void = accounts.renewPolicies()
         async let deletions: Void = accounts.finishDeletions()
         async let follows: Void = relationships.renewFollows()

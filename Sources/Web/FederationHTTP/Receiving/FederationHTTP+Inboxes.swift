@@ -51,9 +51,10 @@ extension FederationHTTP {
         var step = reception.begin(microblog.federation)
         if reception.isUncertain {
             // The follow or post that the activity refers to may have been written at another server a moment ago.
-            guard (try? await microblog.database.catchUp(.linearizable)) != nil, microblog.index.isCurrent else {
-                throw Self.later
+            let reached = await microblog.log.attempt(to: "apply an incoming activity") {
+                try await microblog.database.catchUp(.linearizable)
             }
+            guard reached != nil, microblog.index.isCurrent else { throw Self.later }
             step = reception.begin(microblog.federation)
         }
         guard case .fetch = step else { return try await Self.reply(finish(step, at: site).get()) }

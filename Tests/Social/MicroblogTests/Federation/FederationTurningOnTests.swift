@@ -13,9 +13,9 @@ struct FederationTurningOnTests {
             settings.sendsRequests = false
             let (plain, alice) = (Microblog(store: test.store, settings: settings), try await test.signIn("alice"))
             #expect(try await test.microblog.site.remember(address: "https://blog.example", of: "a"))
-            await expectProblem(.invalid) { try await plain.federation.turnOn(by: alice) }
-            try await test.microblog.federation.turnOn(by: alice)
-            #expect(try await plain.federation.overview().problems == [.builtWithoutTLS])
+            await expectProblem(.invalid) { try await plain.federationAdmin.turnOn(by: alice) }
+            try await test.microblog.federationAdmin.turnOn(by: alice)
+            #expect(try await plain.federationAdmin.overview().problems == [.builtWithoutTLS])
             try await test.following(plain) {
                 let place = FederationPlace(address: "https://blog.example", cluster: "1")
                 try await eventually("it is paused") { plain.federation.state(in: place) == .paused(.builtWithoutTLS) }

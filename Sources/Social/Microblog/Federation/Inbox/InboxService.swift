@@ -6,7 +6,6 @@ import TupleSpace
 package struct InboxService: BlogService {
     let database: BlogDatabase
     let federation: FederationService
-    let posts: PostService
     let moderation: ModerationService
 
     package enum Outcome: Sendable {

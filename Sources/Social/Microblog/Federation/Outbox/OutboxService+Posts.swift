@@ -48,7 +48,7 @@ extension OutboxService {
         guard let author else { return nil }
         // Only its author surely sees a post that is not for everybody.
         let isClosed = isSent && index.read { $0.limited.visibility(of: id.rawValue)?.isClosed ?? false }
-        guard let status = try await posts.timelines.statuses([id], for: isClosed ? author : nil).first,
+        guard let status = try await timelines.statuses([id], for: isClosed ? author : nil).first,
             case .post(let post) = status.content,
             isClosed || !post.visibility.isClosed, try await !isPrivate(topic: post.topic)
         else { return nil }

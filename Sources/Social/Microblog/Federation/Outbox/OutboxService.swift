@@ -14,8 +14,7 @@ package enum OutgoingNews: Sendable {
 package struct OutboxService: BlogService {
     let database: BlogDatabase
     let federation: FederationService
-    let posts: PostService
-    let notifications: NotificationService
+    let timelines: TimelineService
 
     /// The work of sending for the whole cluster. Its lease is `FederationLimits.senderMilliseconds`.
     package var claimToSend: Claim { Claim([.string("sender")], in: FederationSpaces.hosts, of: database) }
