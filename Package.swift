@@ -282,7 +282,9 @@ let programs: [Target] = [
 let baseTests = folder(
     "Tests/Base",
     [
+        tests("ByteCodingTests", ["ByteCoding"]),
         tests("InputFilesTests", ["InputFiles"]),
+        tests("LocalizationTests", ["Localization"]),
         tests("TimeoutsTests", ["Timeouts"]),
         tests("WebBasicsTests", ["WebBasics"]),
         tests("SodiumTests", ["Sodium"]),
@@ -291,18 +293,12 @@ let baseTests = folder(
         tests(
             "CertificatesTests",
             [
-                "Certificates", "InputFiles", "ZeroMQ",
+                "TestReceiver", "Certificates", "InputFiles", "ZeroMQ",
                 tls("X509", "swift-certificates"),
                 tls("SwiftASN1", "swift-asn1"),
                 tls("Crypto", "swift-crypto"),
             ]),
-        tests(
-            "OutgoingHTTPTests",
-            [
-                "TestReceiver", "WebBasics", "OutgoingHTTP", "ObjectStorage", "WebPush", "Blobs", "Certificates",
-                "ZeroMQ", crypto,
-            ],
-            exclude: ["object_store.py"]),
+        tests("OutgoingHTTPTests", ["TestReceiver", "OutgoingHTTP", "Certificates", "ZeroMQ", "WebBasics"]),
     ])
 
 let engineTests = folder(
@@ -338,6 +334,11 @@ let engineTests = folder(
                 "WriteAheadLog", "Raft", "ByteCoding", "Sodium", "Blobs",
             ]),
         tests("BlobsTests", ["Blobs", "Raft", "WriteAheadLog", "Simulation", "ByteCoding", "Sodium"]),
+        tests("QueuesTests", ["Queues"]),
+        tests("ClusterStatusTests", ["ClusterStatus", "Raft"]),
+        tests(
+            "ObjectStorageTests", ["TestReceiver", "ObjectStorage", "OutgoingHTTP", "Blobs"],
+            exclude: ["object_store.py"]),
     ])
 
 let socialTests = folder(
@@ -346,6 +347,10 @@ let socialTests = folder(
         tests(
             "PicturesTests", ["picture-trial", "service-filter", "Pictures", "InputFiles", "ByteCoding", "Zlib"],
             exclude: ["Samples"]),
+        tests("WebPushTests", ["TestReceiver", "WebPush", "OutgoingHTTP", crypto]),
+        tests(
+            "AccountArchivesTests",
+            ["AccountArchives", "Microblog", "Federation", "Localization", "TupleJSON", "WebBasics"]),
         tests(
             "MicroblogTests",
             [
@@ -358,27 +363,76 @@ let socialTests = folder(
             ["Federation", "Simulation", "Replica", "Raft", "TupleSpace", "TupleJSON", "Sodium", "ByteCoding"]),
     ])
 
+/// Most of these tests send their requests to a whole gateway, which `TestGateway` starts.
 let webTests = folder(
     "Tests/Web",
     [
         tests(
+            "HTTPServerTests",
+            [
+                "TestGateway", "HTTPServer", "MicroblogHTTP", "Gateways", "Microblog", "TupleSpace", "Zlib",
+                hummingbird,
+                logging, httpTypes, nioCore, nioPosix, server("NIOEmbedded", "swift-nio"),
+                server("NIOHTTPTypes", "swift-nio-extras"), "WebBasics",
+            ]),
+        tests(
+            "MicroblogHTTPTests",
+            [
+                "TestGateway", "MicroblogHTTP", "HTTPServer", "Gateways", "Microblog", "Pictures", "TupleSpace",
+                "Sodium",
+                "Zlib", hummingbird, httpTypes, nioCore, nioPosix,
+            ]),
+        tests(
+            "TupleAPITests",
+            [
+                "TestGateway", "TupleAPI", "HTTPServer", "ClusterStatus", "Raft", "TupleSpace", "TupleJSON", "Sodium",
+                hummingbird, httpTypes, nioCore, nioPosix,
+            ]),
+        tests(
+            "WebPagesTests",
+            [
+                "TestGateway", "TestReceiver", "WebPages", "HTTPServer", "MicroblogHTTP", "Gateways", "Microblog",
+                "Federation", "Blobs", "ClusterStatus", "TupleSpace", "TupleJSON", "Localization", httpTypes,
+                "WebBasics",
+            ]),
+        tests(
+            "MastodonAPITests",
+            [
+                "TestGateway", "TestReceiver", "MastodonAPI", "HTTPServer", "Gateways", "Microblog", "Federation",
+                "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", httpTypes, "WebBasics",
+            ]),
+        tests(
+            "FederationHTTPTests",
+            [
+                "TestGateway", "TestReceiver", "FederationHTTP", "HTTPServer", "Gateways", "Microblog", "Federation",
+                "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "Timeouts",
+            ]),
+        tests(
+            "LegacyClientsTests",
+            [
+                "TestGateway", "LegacyClients", "HTTPServer", "Gateways", "Microblog", "TupleSpace", "TupleJSON",
+                logging,
+                nioCore, nioPosix,
+            ], exclude: ["calls.py"]),
+        tests(
+            "LinkPreviewsTests",
+            [
+                "TestGateway", "TestReceiver", "LinkPreviews", "Gateways", "Microblog", "TupleSpace", "OutgoingHTTP",
+                "ByteCoding", "Zlib",
+            ]),
+        tests(
             "GatewaysTests",
             [
-                "Timeouts", "LinkPreviews", "TestReceiver", "ByteCoding", "WebBasics", "Certificates", "OutgoingHTTP",
-                "Federation", "FederationHTTP",
-                "MastodonAPI", "Blobs", "Pictures",
-                "HTTPServer", "MicroblogHTTP", "Localization", "TupleAPI", "WebPages", "LegacyClients", "Gateways",
-                "Microblog",
-                "ClusterStatus", "Raft",
-                "TupleSpace", "TupleJSON", "Sodium", "ZeroMQ", "Zlib", logging,
-                httpTypes,
-                nioCore, nioPosix, server("NIOEmbedded", "swift-nio"), server("NIOHTTPTypes", "swift-nio-extras"),
-            ], exclude: ["LegacyClients/calls.py"])
+                "TestGateway", "TestReceiver", "Gateways", "HTTPServer", "Microblog", "Pictures", "ClusterStatus",
+                "Raft",
+                "TupleSpace", "Certificates", "ZeroMQ", logging, httpTypes,
+            ]),
     ])
 
 let verificationTests = folder(
     "Tests/Verification",
     [
+        tests("ReferenceModelTests", ["ReferenceModel", "TupleSpace", "ByteCoding"]),
         tests("SimulationTests", ["Simulation", "Replica", "Raft", "TupleSpace", "WriteAheadLog", "ByteCoding"]),
         tests("LabTests", ["Lab", "Raft", "Simulation"]),
         tests("ChaosTests", ["chaos-clients"]),
@@ -404,6 +458,14 @@ let otherTests: [Target] = [
             nioCore, nioPosix, nioHTTP1, nioSSL, crypto, tls("X509", "swift-certificates"),
             tls("SwiftASN1", "swift-asn1"),
         ], path: "Tests/Support/TestReceiver"),
+    module(
+        "TestGateway",
+        [
+            "Repository", "TestReceiver", "Gateways", "HTTPServer", "FederationHTTP", "Microblog", "Federation",
+            "ClusterStatus", "Raft", "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "ZeroMQ", logging,
+            nioCore,
+            nioPosix, "WebBasics",
+        ], path: "Tests/Support/TestGateway"),
     program("picture-trial", ["Pictures"], path: "Tests/Support/PictureTrial"),
     .executableTarget(name: "service-filter", path: "Tests/Support/ServiceFilter"),
     tests(

@@ -81,7 +81,7 @@ import Testing
             }
             let urls = ports.map { "http://127.0.0.1:\($0)" }
 
-            let calls = Repository.url("Tests/Web/GatewaysTests/LegacyClients/calls.py")
+            let calls = Repository.url("Tests/Web/LegacyClientsTests/calls.py")
             let every = try python(calls, [urls[0]], in: cluster.directory)
             #expect(try await every.end() == 0, "\(every.said)")
 

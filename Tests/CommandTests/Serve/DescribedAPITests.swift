@@ -122,7 +122,7 @@ import Testing
         components["schemas"] = schemas
         document["components"] = components
         var paths = try #require(document["paths"] as? [String: [String: [String: Any]]])
-        // A stream has no end, for which the generator would wait. `GatewaysTests/EventTests` reads some.
+        // A stream has no end, for which the generator would wait. `TupleAPITests/EventTests` reads some.
         try #require(paths.removeValue(forKey: "/v1/spaces/{space}/events") != nil)
         let narrower: [String: [String: Any]] = [
             "Starling-Session": ["enum": [session]],

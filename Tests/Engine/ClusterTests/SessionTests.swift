@@ -6,7 +6,7 @@ import TupleSpace
 
 @testable import Cluster
 
-/// Through the stores of servers, as the HTTP gateways use them; see also `GatewaysTests/SessionTests`.
+/// Through the stores of servers, as the HTTP gateways use them; see also `TupleAPITests/SessionTests`.
 @Suite("Sessions through many servers", .serialized, .timeLimit(.minutes(5)))
 struct SessionTests {
     private static let take = Operation.take(space: "jobs", template: anyJob, timeout: .forever, holds: true)

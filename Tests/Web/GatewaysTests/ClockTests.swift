@@ -3,6 +3,8 @@ import Synchronization
 import Testing
 import TupleSpace
 
+@testable import TestGateway
+
 @Suite("Pages, feeds and apps show the right time after a wrong clock")
 struct ClockTests {
     @Test("of posts, people and devices")

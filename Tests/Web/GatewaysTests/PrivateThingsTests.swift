@@ -2,6 +2,8 @@ import Microblog
 import Testing
 import TupleSpace
 
+@testable import TestGateway
+
 /// What not everybody may know is told to strangers by no list, address or stream.
 @Suite("What strangers are not told")
 struct PrivateThingsTests {

@@ -4,6 +4,7 @@ import Testing
 import TupleSpace
 
 @testable import Gateways
+@testable import TestGateway
 
 @Suite("What routes declare")
 struct RouteOptionsTests {

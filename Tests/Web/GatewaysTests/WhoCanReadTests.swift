@@ -4,6 +4,8 @@ import Microblog
 import Testing
 import TupleSpace
 
+@testable import TestGateway
+
 /// The tables of docs/people/who-can-read.md, cell by cell.
 @Suite("Who can read what")
 struct WhoCanReadTests {

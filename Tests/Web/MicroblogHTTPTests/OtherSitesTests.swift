@@ -1,0 +1,109 @@
+import HTTPTypes
+import HummingbirdCore
+import Microblog
+import NIOCore
+import NIOPosix
+import Sodium
+import Testing
+import TupleSpace
+
+@testable import HTTPServer
+@testable import MicroblogHTTP
+@testable import TestGateway
+
+@Suite("Pages of other sites, and the tuplespace")
+struct OtherSitesTests {
+    private static let site = ["Origin": "https://app.example"]
+
+    private func withAlice(_ body: (RawClient, [String: String]) async throws -> Void) async throws {
+        let store = InMemoryTupleStore()
+        let digest = try #require(TokenDigest(sha256: SHA256.hash("alice's")))
+        _ = try await store.acting(as: .operator).setToken(TokenRecord(digest: digest, user: "alice"))
+        try await withServer(store: store) { client in
+            try await body(client, Self.site.merging(["Authorization": "Bearer alice's"]) { own, _ in own })
+        }
+    }
+
+    @Test("A browser lets them ask with a token, and read the answer and the position")
+    func tokens() async throws {
+        try await withAlice { client, headers in
+            let question = Self.site.merging([
+                "Access-Control-Request-Method": "POST",
+                "Access-Control-Request-Headers": "authorization,content-type,starling-sequence",
+            ]) { own, _ in own }
+            let before = try await client.request("OPTIONS", "/v1/spaces/s/tuples", headers: question)
+            #expect(before.status == 204 && before.headers["access-control-allow-origin"] == "*")
+            #expect(before.headers["access-control-allow-headers"] == "authorization,content-type,starling-sequence")
+            #expect(before.headers["access-control-allow-methods"]?.contains("PUT") == true)
+
+            let written = try await client.json("/v1/spaces/s/tuples", #"{"tuple":[1]}"#, headers: headers)
+            #expect(written.status == 201 && written.headers["access-control-allow-origin"] == "*")
+            #expect(written.headers["access-control-expose-headers"]?.contains("Starling-Position") == true)
+            let refused = try await client.json("/v1/spaces/s/tuples", #"{"tuple":1}"#, headers: headers)
+            #expect(refused.status == 400 && refused.headers["access-control-allow-origin"] == "*")
+            #expect(try await client.request("GET", "/v1/cluster", headers: headers).status == 200)
+        }
+    }
+
+    @Test("Without a token that is somebody's they read nothing, also where everybody may do everything")
+    func strangers() async throws {
+        try await withAlice { client, _ in
+            for path in ["/v1/cluster", "/v1/spaces"] {
+                let reply = try await client.request("GET", path, headers: Self.site)
+                #expect(reply.status == 200 && reply.headers["access-control-allow-origin"] == nil)
+                let forged = Self.site.merging(["Authorization": "Bearer x"]) { own, _ in own }
+                #expect(try await client.request("GET", path, headers: forged).status == 401)
+            }
+            let question = Self.site.merging(["Access-Control-Request-Headers": "content-type"]) { own, _ in own }
+            let before = try await client.request("OPTIONS", "/v1/spaces/s/tuples", headers: question)
+            #expect(before.status == 405 && before.headers["access-control-allow-origin"] == nil)
+        }
+    }
+
+    /// Calls the closure with the context of a request that a page of another site sends.
+    private func withContext(
+        _ method: HTTPRequest.Method, _ path: String, _ options: RouteOptions, _ headers: HTTPFields = [:],
+        _ body: (RequestAdmission, RequestContext) async throws -> Void
+    ) async throws {
+        var settings = Microblog.Settings()
+        settings.passwordRounds = 4
+        let microblog = Microblog(store: InMemoryTupleStore(), settings: settings)
+        let running = Task { await microblog.run() }
+        defer { running.cancel() }
+        _ = try await microblog.accounts.setUp(name: "alice", password: "correct horse battery staple")
+        let admission = RequestAdmission(
+            microblog: microblog, sessions: WebSessions(microblog: microblog, cluster: FakeCluster()),
+            limits: RequestLimits(), accounts: AccountPresence(microblog))
+        let channel = try await DatagramBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+            .bind(host: "127.0.0.1", port: 0).get()
+        defer { channel.close(promise: nil) }
+        var head = HTTPRequest(
+            method: method, scheme: "http", authority: "here.example", path: path, headerFields: headers)
+        head.headerFields[.origin] = "https://app.example"
+        var context = RequestContext(
+            Request(head: head, body: RequestBody(buffer: ByteBuffer())), on: Connection(channel: channel),
+            RequestOrigin(called: "here.example", isSecure: false))
+        context.options = options
+        try await body(admission, context)
+    }
+
+    @Test("Whoever makes tokens up is counted with each of them")
+    func madeUp() async throws {
+        try await withContext(.get, "/v1/spaces", .program, [.authorization: "Bearer x"]) { admission, context in
+            await #expect(throws: Failure.self) { _ = try await admission.admit(context) }
+            #expect(admission.limits.knows(.stranger, of: context.origin.network))
+        }
+    }
+
+    @Test(
+        "They cannot send forms to any page, however its requests are counted",
+        arguments: [RouteOptions.Counting.byToken, .byAccount, .byAddress, .forms, .nothing])
+    func forms(counting: RouteOptions.Counting) async throws {
+        let options = RouteOptions(isForPrograms: false, otherSites: .none, counting: counting)
+        try await withContext(.post, "/language", options) { admission, context in
+            let error = await #expect(throws: APIError.self) { _ = try await admission.admit(context) }
+            #expect(error?.code == "foreign-origin")
+            #expect(!admission.limits.knows(.form, of: context.origin.network))
+        }
+    }
+}

@@ -1,0 +1,30 @@
+import ClusterStatus
+import TupleAPI
+import Raft
+import Testing
+import TupleJSON
+
+@testable import TestGateway
+
+@Suite("The cluster's status as JSON")
+struct ClusterJSONTests {
+    @Test("is read as it was written")
+    func roundTrip() async throws {
+        var cluster = FakeCluster(hasLearner: true)
+        cluster.joining = [.sample(9, "d", role: .learner, key: String(repeating: "a-key", count: 8))]
+        cluster.publicAddress = "https://starling.example"
+        let status = await cluster.snapshot()
+        #expect(try JSONText.status(JSONText.text(of: status)) == status)
+    }
+
+    @Test("may say less, as earlier releases do, but has to say whose it is and where the servers are")
+    func incomplete() throws {
+        let status = try JSONText.status(#"{"cluster_id":"00000000000000ff","server":"a","events":[{"time":"soon"}]}"#)
+        #expect(status == ClusterStatus(id: ClusterID(255), server: "a"))
+        for text in [
+            "{}", "[", #"{"cluster_id":"x","server":"a"}"#, #"{"cluster_id":"1","server":"a","members":[{"id":"1"}]}"#,
+        ] {
+            #expect(throws: JSONText.Invalid.self) { try JSONText.status(text) }
+        }
+    }
+}

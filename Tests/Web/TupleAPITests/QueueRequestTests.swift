@@ -1,0 +1,75 @@
+import Testing
+import TupleSpace
+
+@testable import TestGateway
+
+/// What packages for queues ask of the API.
+@Suite("For queues, the HTTP API", .timeLimit(.minutes(5)))
+struct QueueRequestTests {
+    private let store = InMemoryTupleStore()
+
+    private func count() async throws -> UInt64 {
+        try await store.count(Template([.any]), in: "s", consistency: .linearizable).count
+    }
+
+    @Test("holds what a guard finds, and brings it back later")
+    func holds() async throws {
+        _ = try await store.write(Tuple([.string("job")]), to: "s", key: nil)
+        try await withServer(store: store) { client in
+            let session = try await SessionClient(client)
+            let hold = #"{"alternatives":[{"guard":{"hold":{"space":"s","template":[null]}},"steps":[]}]}"#
+            let outside = try await client.json("/v1/statements", hold)
+            #expect(outside.status == 400 && outside.body.contains("name yours in Starling-Session"), "\(outside.body)")
+            let held = try await session.post(1, "/v1/statements", hold)
+            #expect(held.status == 200 && held.body.contains(#""tuple":["job"]"#), "\(held.body)")
+            #expect(await store.heldCount == 1)
+            let released = try await session.post(2, "release", #"{"sequence":1,"delay":60}"#)
+            #expect(released.status == 200, "\(released.body)")
+            #expect(try await count() == 0)
+            let hidden = try await client.json("/v1/spaces/s/hidden", "{}")
+            #expect(hidden.body.contains(#""tuple":["job"]"#) && hidden.body.contains(#""until":"#), "\(hidden.body)")
+            await store.pass(milliseconds: 60_000)
+            #expect(try await count() == 1)
+        }
+    }
+
+    @Test("writes for later, and adds")
+    func later() async throws {
+        try await withServer(store: store) { client in
+            let write =
+                #"{"alternatives":[{"steps":[{"write":{"space":"s","tuple":[1],"delay":5}},{"write":{"space":"s","tuple":[5],"at":1}}]}]}"#
+            #expect(try await client.json("/v1/statements", write).status == 200)
+            #expect(try await count() == 1, "1970 is over")
+            await store.pass(milliseconds: 5_000)
+            #expect(try await count() == 2)
+            let add =
+                #"{"alternatives":[{"guard":{"take":{"space":"s","template":[{"bind":"n","type":"int"}]}},"steps":[{"write":{"space":"t","tuple":[{"formal":"n","plus":-3}]}}]}]}"#
+            for _ in 0..<2 {
+                let added = try await client.json("/v1/statements", add)
+                #expect(added.status == 200)
+            }
+            for sum in [-2, 2] as [Int64] {
+                let count = try await store.count(Template([.literal(.int(sum))]), in: "t").count
+                #expect(count == 1)
+            }
+        }
+    }
+
+    @Test(
+        "refuses what cannot be meant, with the place",
+        arguments: [
+            (#""write":{"space":"s","tuple":[1],"delay":-1}"#, "write.delay"),
+            (#""write":{"space":"s","tuple":[1],"delay":99999999}"#, "hidden for at most 31622400 seconds"),
+            (#""write":{"space":"s","tuple":[1],"delay":1,"at":1}"#, "'delay' or 'at' belongs here, not both"),
+            (#""write":{"space":"s","tuple":[{"plus":1}]}"#, "'plus' stands beside the name of a 'formal'"),
+            (#""write":{"space":"s","tuple":[{"formal":"x","plus":1}]}"#, "the formal 'x' is not bound by then"),
+        ])
+    func refuses(step: String, words: String) async throws {
+        try await withServer(store: store) { client in
+            let reply = try await client.json("/v1/statements", #"{"alternatives":[{"steps":[{"# + step + "}]}]}")
+            #expect(reply.status == 400 && reply.body.contains(words), "\(reply.body)")
+            let release = try await SessionClient(client).post(1, "release", #"{"sequence":1,"delay":"x"}"#)
+            #expect(release.status == 400 && release.body.contains("'delay' is a number of seconds"))
+        }
+    }
+}

@@ -1,0 +1,157 @@
+import Blobs
+import Gateways
+import HTTPServer
+import Microblog
+import Synchronization
+import Testing
+import TupleSpace
+
+@testable import TestGateway
+
+/// One backup with a picture, in memory.
+private final class OneBackup: SiteBackups {
+    static let name = "starling-2026-12-25-030000.snapshot"
+    private let restored = Mutex<[String]>([])
+    private let restarts = Mutex(0)
+    var restoredNames: [String] { restored.withLock { $0 } }
+    var isRestarted: Bool { restarts.withLock { $0 > 0 } }
+    let (isNamed, turn, place) = (false, 0, "/data/backups")
+    private let picture = Array("a picture".utf8)
+
+    func backups() async throws -> [SavedBackup] {
+        [.init(name: Self.name, time: 1_798_167_600_000, byteCount: 1_500_000)]
+    }
+    func make(at time: UInt64, kept: Int) async throws -> BackupReport {
+        BackupReport(.init(name: "new", time: time, byteCount: 1), file: "/data/backups/new", machine: "atlas")
+    }
+    func find(_ last: Backup) async throws -> BackupFinding { last.file == "/deleted" ? .gone : .unchanged }
+    func copyLatestState(beside last: Backup?) async throws {}
+    func restore(_ name: String) async throws { restored.withLock { $0.append(name) } }
+    func restart() { restarts.withLock { $0 += 1 } }
+    func warn(_ sentence: String) {}
+    func open(_ name: String) async throws -> any OpenBlob { BytesInMemory(Array("a snapshot".utf8)) }
+    func pictures(neededBy name: String) async throws -> Set<BlobID> { [BlobID(of: picture)] }
+    func picture(_ id: BlobID) async throws -> [UInt8]? { picture }
+}
+
+@Suite("Backups on the page")
+struct BackupPageTests {
+    @Test("An admin makes a backup, plans others, and downloads one with the password")
+    func admin() async throws {
+        try await withServer(configured: { $0.microblog.backups = OneBackup() }) { client in
+            let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))
+            try await alice.setUp()
+            try await bob.signUp(invitedBy: alice)
+            let (path, token) = ("/admin/backups", ("token", try await alice.token()))
+            let page = try await alice.get(path).body
+            #expect(
+                page.contains("No backup yet") && page.contains("Make the first one.") && page.contains(OneBackup.name)
+                    && page.contains("2 MB"), "\(page)")
+            #expect(page.contains("on the same disk as everything else"))
+            #expect(try await alice.send("\(path)/make", [token]).body.contains("A backup is being made."))
+            try await eventually("the page shows it") {
+                try await alice.get(path).body.contains("<code>/data/backups/new</code>")
+            }
+            #expect(try await client.get("/metrics").body.contains("starling_last_backup_timestamp_seconds 1"))
+            let planned = try await alice.send("\(path)/plan", [("nightly", "yes"), ("kept", "3"), token]).body
+            #expect(planned.contains(#"value="yes" checked"#) && planned.contains(#"value="3""#), "\(planned)")
+            #expect(try await alice.send("\(path)/plan", [("kept", "x"), token]).status == 422)
+
+            let download = "\(path)/download/\(OneBackup.name)"
+            #expect(try await alice.get(download).body.contains("including private posts"))
+            #expect(try await alice.send(download, [("password", "a guess"), token]).status == 403)
+            let archive = try await alice.send(download, [("password", TestBrowser.password), token])
+            #expect(archive.headers["content-type"] == "application/zip" && archive.body.contains("PK\u{3}\u{4}"))
+            for part in ["a snapshot", "a picture", OneBackup.name, "pictures/"] {
+                #expect(archive.body.contains(part))
+            }
+            #expect(try await alice.get("/admin/log").body.contains("alice downloaded the backup \(OneBackup.name)"))
+
+            let theirs = ("token", try await bob.token())
+            for form in ["make", "plan", "undone/all", "download/\(OneBackup.name)"] {
+                let sent = try await bob.send("\(path)/\(form)", [theirs, ("password", TestBrowser.password)])
+                #expect(sent.status == 403, "\(form)")
+            }
+            #expect(try await bob.get(download).status == 403)
+        }
+    }
+
+    @Test(
+        "No page names a backup that is gone, and the metric does not count it",
+        arguments: ["/admin", "/admin/backups"])
+    func gone(path: String) async throws {
+        let store = InMemoryTupleStore()
+        try await withServer(store: store, configured: { $0.microblog.backups = OneBackup() }) { client in
+            let alice = TestBrowser(client, "alice")
+            try await alice.setUp()
+            try await Microblog(store: store).site.remember(Backup(file: "/deleted", machine: "atlas"))
+            let page = try await alice.get(path).body
+            #expect(page.contains("The last backup is gone") && !page.contains("/deleted"), "\(page)")
+            #expect(!page.contains("Within the last 24 hours"))
+            #expect(try await client.get("/metrics").body.contains("starling_last_backup_timestamp_seconds 0"))
+        }
+    }
+
+    @Test("The first page of a new server restores a backup, for whoever has the secret")
+    func restore() async throws {
+        let backups = OneBackup()
+        try await withServer(configured: { $0.microblog.backups = backups }) { client in
+            #expect(
+                try await client.get("/setup?secret=the%20secret").body.contains("/setup/restore?secret=the%20secret"))
+            #expect(try await !client.get("/setup/restore").body.contains(OneBackup.name))
+            #expect(try await !client.get("/setup/restore?secret=a%20guess").body.contains(OneBackup.name))
+            #expect(try await client.get("/setup/restore?secret=the%20secret").body.contains(OneBackup.name))
+            let guess = try await client.form("/setup/restore", [("secret", "a guess"), ("backup", OneBackup.name)])
+            #expect(guess.status == 403 && backups.restoredNames.isEmpty)
+            let form = [("secret", "the secret"), ("backup", OneBackup.name)]
+            #expect(try await client.form("/setup/restore", form).headers["location"] == "/setup/restore")
+            let waiting = try await client.get("/setup/restore")
+            #expect(waiting.body.contains("This page will continue by itself.") && waiting.headers["refresh"] != nil)
+            try await eventually("the server starts again") { backups.isRestarted }
+            #expect(backups.restoredNames == [OneBackup.name])
+        }
+    }
+
+    @Test("Where there are accounts, nobody can restore a backup over them")
+    func accounts() async throws {
+        let backups = OneBackup()
+        try await withServer(configured: { $0.microblog.backups = backups }) { client in
+            try await TestBrowser(client, "alice").setUp()
+            let form = [("secret", "the secret"), ("backup", OneBackup.name)]
+            #expect(try await client.form("/setup/restore", form).status == 409)
+            #expect(try await client.get("/setup/restore").headers["location"] == "/login")
+            #expect(backups.restoredNames.isEmpty)
+        }
+    }
+
+    @Test("Browsers stay signed in at a restored site, and feeds keep their ids")
+    func sameSite() async throws {
+        let store = InMemoryTupleStore()
+        let alice = Mutex<String?>(nil)
+        func ids(_ client: RawClient) async throws -> [Substring] {
+            try await client.get("/@alice.atom").body.matches(of: #/<id>([^<]+)/#).map(\.1)
+        }
+        var before: [Substring] = []
+        try await withServer(store: store) { client in
+            let browser = TestBrowser(client, "alice")
+            try await browser.setUp()
+            _ = try await browser.send(
+                "/posts", [("message", "three years ago"), ("token", try await browser.token())])
+            before = try await ids(client)
+            #expect(before.count == 2)
+            alice.withLock { $0 = browser.cookie }
+        }
+        // The fake cluster always has the same id. So let it be the new one, and the cookie and the ids those of a former cluster.
+        let (new, former) = ("00000000000000c1", "00000000000000f0")
+        let restored = RestoredData(cluster: former, time: 1, later: [])
+        try await withServer(store: store, configured: { $0.microblog.restored = restored }) { client in
+            let cookie = try #require(alice.withLock { $0 }).replacing("starling-\(new)", with: "starling-\(former)")
+            #expect(try await client.get("/account", headers: ["Cookie": cookie]).status == 200)
+            #expect(try await ids(client) == before.map { $0.replacing(new, with: former)[...] })
+            try await eventually("the activity log tells of the restore") {
+                try await client.get("/admin/log", headers: ["Cookie": cookie]).body.contains(
+                    "operator restored a backup")
+            }
+        }
+    }
+}

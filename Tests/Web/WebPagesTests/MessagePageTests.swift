@@ -1,0 +1,115 @@
+import Testing
+
+@testable import TestGateway
+
+@Suite("Private messages on the page", .timeLimit(.minutes(5)))
+struct MessagePageTests {
+    private func withPeople(_ body: (TestBrowser, TestBrowser, TestBrowser) async throws -> Void) async throws {
+        try await withServer { client in
+            let (alice, bob, carol) = (
+                TestBrowser(client, "alice"), TestBrowser(client, "bob"), TestBrowser(client, "carol")
+            )
+            try await alice.setUp()
+            for other in [bob, carol] { try await other.signUp(invitedBy: alice) }
+            try await body(alice, bob, carol)
+        }
+    }
+
+    private func write(
+        _ message: String, to names: String, by somebody: TestBrowser, _ more: [(String, String)] = []
+    ) async throws -> RawClient.Reply {
+        let fields = [("to", names), ("message", message), ("token", try await somebody.token())]
+        return try await somebody.send("/posts", fields + more)
+    }
+
+    /// The address of the conversation to which a form leads, and the message's id.
+    private func place(_ reply: RawClient.Reply) throws -> (conversation: String, post: String) {
+        let match = reply.headers["location"]?.firstMatch(of: #/^(/messages/\d+)#post-(\d+)$/#)
+        let found = try #require(match, "\(reply)")
+        return (String(found.1), String(found.2))
+    }
+
+    /// The number beside a link of the navigation; nil if there is none.
+    private func badge(_ id: String, of somebody: TestBrowser) async throws -> String? {
+        let page = try await somebody.get("/about").body
+        let tab = try #require(page.firstMatch(of: try Regex("id=\"\(id)\">.*?</a>"))?.output[0].substring)
+        return tab.firstMatch(of: #/class="badge">(\d+)/#).map { String($0.1) }
+    }
+
+    @Test("go from a profile to the people they are for, who read and answer them without making them public")
+    func journey() async throws {
+        try await withPeople { alice, bob, carol in
+            #expect(try await alice.get("/@bob").body.contains(#"href="/messages/new?to=bob""#))
+            let form = try await alice.get("/messages/new?to=bob").body
+            #expect(form.contains(#"name="to" value="bob""#) && !form.contains(#"name="topic""#))
+            let sent = try place(try await write("are you free tonight?", to: "bob", by: alice))
+            #expect(try await [badge("mail", of: bob), badge("news", of: bob)] == ["1", "1"])
+            let told = try await bob.get("/notifications").body
+            #expect(told.contains("wrote to you privately:") && told.contains("/messages/post/\(sent.post)"))
+
+            let list = try await bob.get("/messages").body
+            #expect(list.contains(#"<li class="new">"#) && list.contains("<bdi>are you free tonight?</bdi>"), "\(list)")
+            let reached = try await bob.get("/messages/post/\(sent.post)")
+            let path = try place(reached).conversation
+            let page = try await bob.get(path).body
+            #expect(
+                page.contains(">are you free tonight?</p>") && page.contains(#"name="to" value="alice""#), "\(page)")
+            #expect(!page.contains("/boost\"") && !page.contains(#"<select id="visibility""#))
+            #expect(try await badge("mail", of: bob) == nil)
+
+            // Whatever a form says, the answer stays private.
+            let answers = try #require(page.firstMatch(of: #/name="answers" value="(\d+)"/#)?.1)
+            let answer = try await write(
+                "yes", to: "alice", by: bob, [("answers", String(answers)), ("visibility", "public")])
+            #expect(try place(answer).conversation == path)
+            let exchange = try await alice.get(sent.conversation).body
+            #expect(exchange.contains(">yes</p>") && exchange.contains("Only you and these people can read this:"))
+            let plain = [("message", "no"), ("answers", String(answers)), ("token", try await bob.token())]
+            #expect(try await bob.send("/posts", plain + [("visibility", "public")]).status == 303)
+            #expect(try await !carol.get("/@bob/with_replies").body.contains("id=\"post-"))
+            #expect(try await carol.get(path).status == 404)
+        }
+    }
+
+    @Test("are read and unread on the page as in apps, and go from the list")
+    func marks() async throws {
+        try await withPeople { alice, bob, _ in
+            let sent = try place(try await write("hello", to: "@bob, carol", by: alice))
+            let app = try await bob.application()
+            let found = try await app.ask("GET", "/api/v1/conversations")
+            let id = try #require(found.body.firstMatch(of: #/^\[\{"id":"(\d+)","unread":true/#)?.1, "\(found)")
+            #expect(try await bob.get("/messages/\(id)").body.contains("hello"))
+            #expect(try await app.ask("GET", "/api/v1/conversations").body.contains(#""unread":false"#))
+            #expect(try await app.ask("POST", "/api/v1/conversations/\(id)/unread").status == 200)
+            #expect(try await badge("mail", of: bob) == "1")
+            func press(_ action: String, _ more: [(String, String)] = []) async throws -> String {
+                let reply = try await bob.send("/messages/\(action)", more + [("token", try await bob.token())])
+                return reply.status == 303 ? try await bob.get("/messages").body : reply.body
+            }
+            #expect(try await !press("read").contains(#"<li class="new">"#))
+            #expect(try await press("\(id)/unread").contains(#"<li class="new">"#))
+            for action in ["remove", "leave"] {
+                let removed = try await press("\(id)/\(action)")
+                #expect(removed.contains("/messages/\(id)/restore") && !removed.contains("#post-"), "\(removed)")
+                let left = action == "leave" ? [("left", "yes")] : []
+                #expect(try await press("\(id)/restore", left).contains("#post-\(sent.post)"))
+            }
+            // An app that does not say who may read the answer.
+            let answer = #"{"status":"@alice hi","in_reply_to_id":"\#(sent.post)"}"#
+            #expect(try await app.ask("POST", "/api/v1/statuses", answer).body.contains(#""visibility":"direct""#))
+        }
+    }
+
+    @Test("with a wrong name are not sent, and nothing that was typed is lost")
+    func wrongNames() async throws {
+        try await withPeople { alice, _, _ in
+            for (names, problem) in [("bob annna", "There is no account annna."), (" ", "Enter at least one name.")] {
+                let refused = try await write("a secret", to: names, by: alice)
+                #expect(refused.status == 422 && refused.body.contains(problem), "\(refused)")
+                #expect(refused.body.contains("a secret") && refused.body.contains("name=\"to\" value=\"\(names)\""))
+            }
+            #expect(try await write(" ", to: "bob", by: alice).status == 422)
+            #expect(try await alice.get("/messages").body.contains("Your private messages will be here."))
+        }
+    }
+}
