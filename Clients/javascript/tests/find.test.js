@@ -40,7 +40,7 @@ async function fails(settings, code, ...words) {
         for (const word of words) assert.ok(error.message.includes(word), error.message);
         return true;
     });
-    assert.ok(performance.now() - started < 60_000, "it is said soon");
+    assert.ok(performance.now() - started < 60_000);
 }
 
 test("it finds the demo, by whatever names it", async () => {

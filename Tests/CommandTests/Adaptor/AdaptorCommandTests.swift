@@ -135,7 +135,7 @@ import Testing
     func lastVersion() async throws {
         // A busy machine may take more than a second by itself, now and then.
         for _ in 1...3 where try await unanswered() <= 1 { return }
-        Issue.record("it was not answered in time, again and again")
+        Issue.record("[timed out] it was not answered in time, again and again")
     }
 
     /// - Returns: how many posts of the last version's client were not answered within its second; one was under way at the leader that died.

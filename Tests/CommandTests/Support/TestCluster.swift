@@ -87,7 +87,8 @@ final class TestCluster {
                 return
             }
             guard Date() < deadline, running[name]?.isRunning == true else {
-                throw RunningProgram.NotSaid(description: "server \(name) is not ready; it said:\n\(log(name))")
+                let mark = running[name]?.isRunning == true ? "[timed out] " : ""
+                throw RunningProgram.NotSaid(description: "\(mark)server \(name) is not ready; it said:\n\(log(name))")
             }
             try await Task.sleep(for: .milliseconds(50))
         }

@@ -109,8 +109,8 @@ class Cluster:
             while not self.is_ready(name):
                 ended = self.processes[name].poll() is not None
                 if ended or time.monotonic() > deadline:
-                    reason = "ended" if ended else f"was not ready after {STARTING} s"
-                    raise Failed(f"server {name} {reason}; it said: {self.said(name)}")
+                    problem = f"server {name} ended" if ended else f"[timed out] server {name} was not ready after {STARTING} s"
+                    raise Failed(f"{problem}; it said: {self.said(name)}")
                 time.sleep(0.05)
 
     def run(self):

@@ -107,7 +107,7 @@ struct ClientListenerTests {
                 rounds.append(ContinuousClock.now - began)
             }
             // The machine may be busy now and then.
-            #expect(rounds.contains { $0 < .seconds(2) }, "\(rounds)")
+            #expect(rounds.contains { $0 < .seconds(2) }, "[timed out] \(rounds)")
         }
     }
 

@@ -268,7 +268,7 @@ extension Server {
 /// - body: returns whether it was in time.
 func withLongEnough(_ shortest: UInt64, _ body: (UInt64) async throws -> Bool) async throws {
     for factor in [1, 4, 16] as [UInt64] where try await body(factor * shortest) { return }
-    Issue.record("it was not in time with \(16 * shortest) either")
+    Issue.record("[timed out] it was not in time with \(16 * shortest) either")
 }
 
 /// Runs what blocks on a thread of its own: the few threads of Swift's tasks are for what does not.

@@ -80,8 +80,10 @@ class Trial:
             # The demo saves how to reach it once all of its servers are ready.
             saved, deadline = self.home / ".config/starling/context.json", time.monotonic() + STARTING
             while not saved.exists():
-                if demo.poll() is not None or time.monotonic() > deadline:
+                if demo.poll() is not None:
                     return f"the demo did not start: {tail(log)}"
+                if time.monotonic() > deadline:
+                    return f"[timed out] the demo did not start: {tail(log)}"
                 time.sleep(0.1)
             return self.play(page)
         finally:
