@@ -360,7 +360,10 @@ let socialTests = folder(
             ]),
         tests(
             "FederationTests",
-            ["Federation", "Simulation", "Replica", "Raft", "TupleSpace", "TupleJSON", "Sodium", "ByteCoding"]),
+            [
+                "TestPlan", "Federation", "Simulation", "Replica", "Raft", "TupleSpace", "TupleJSON", "Sodium",
+                "ByteCoding",
+            ]),
     ])
 
 /// Most of these tests send their requests to a whole gateway, which `TestGateway` starts.

@@ -16,7 +16,7 @@ struct BrowserTests {
         }
     }
 
-    @Test("an admin, a phone user, a screen-reader user and a heavy reader do what they came for")
+    @Test("an admin, a phone user, a screen-reader user and a heavy reader do what they came for", .thorough)
     func people() async throws {
         // Look at them in `.build/people/index.html`.
         try await run("people.py", servers: 1) { _ in [Repository.url(".build/people").path] }

@@ -1,4 +1,5 @@
 import Foundation
+import TestPlan
 import Testing
 
 @testable import Federation
@@ -7,7 +8,8 @@ import Testing
 @Suite("Two clusters with a bad network between them")
 struct FederationSimulationTests {
     private static let seeds =
-        ProcessInfo.processInfo.environment["STARLING_FEDERATION_SEEDS"].flatMap { UInt64($0) } ?? 24
+        ProcessInfo.processInfo.environment["STARLING_FEDERATION_SEEDS"].flatMap { UInt64($0) }
+        ?? (TestPlan.isThorough ? 24 : 8)
 
     @Test("posts, follows and boosts arrive once, in order, and only where they may, whatever fails")
     func all() async {
