@@ -7,9 +7,9 @@ package enum FederationLimits {
     // MARK: - Sending
 
     /// How long an activity is sent to servers that do not answer.
-    package static let actMilliseconds = 7 * day
+    package static let outboxMilliseconds = 7 * day
     /// The activities of one person that are sent within an hour. Programs may write any number of such tuples.
-    package static let actsPerHour = 500
+    package static let entriesPerHour = 500
     /// The follows of one person that are sent within an hour. People who come from another service bring a list.
     package static let followsPerHour = 5_000
     /// The time before other servers learn of a deletion. Mastodon never accepts a deleted post again, and people undo deletions.

@@ -50,7 +50,7 @@ package enum BlogLimits {
     package static let reportsPerPerson = 20
     static let postsPerReport = 20
     /// Open reports from all other servers together. Each of them also has the limit of one person.
-    static let reportsFromElsewhere = 200
+    static let remoteReports = 200
     /// The people of one report from another server, which becomes a report about each of them.
     static let peoplePerReport = 5
     /// The pictures that are kept because one person reported them. Further posts are kept without their pictures.
@@ -59,7 +59,7 @@ package enum BlogLimits {
     static let joinedReports = 8
     package static let suspensionReasonLength = 500
     /// What a restore undid, of all people together.
-    package static let undoneDeeds = 1_000
+    package static let undoneActions = 1_000
     /// The deleted posts of one person that admins delete again by one button.
     static let undonePosts = 500
     /// How long followers whom somebody blocked can report posts for followers from before.

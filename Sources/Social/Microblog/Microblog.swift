@@ -110,21 +110,21 @@ package final class Microblog: Sendable {
         async let deletions: Void = accounts.finishDeletions()
         async let follows: Void = relationships.renewFollows()
         async let pictures: Void = self.pictures.movePictures()
-        async let portraits: Void = self.pictures.shapePortraits()
+        async let profilePictures: Void = self.pictures.resizeProfilePictures()
         async let polls: Void = posts.endPolls()
-        async let laterPosts: Void = posts.postScheduled()
+        async let scheduledPosts: Void = posts.postScheduled()
         async let restore: Void = restoring.finishRestore()
         async let latest: Void = restoring.keepLatestState()
         async let nightly: Void = backups.run()
-        async let reports: Void = moderation.tidyReports()
-        async let previews: Void = previews.tidy()
+        async let reports: Void = moderation.pruneReports()
+        async let previews: Void = previews.prune()
         async let federation: Void = federationMaintenance.run()
         await timelines.words.follow(database.store, self.index)
         await policies
         await deletions
         await follows
         await polls
-        await laterPosts
+        await scheduledPosts
         await restore
         await latest
         await nightly
@@ -132,7 +132,7 @@ package final class Microblog: Sendable {
         await previews
         await federation
         await pictures
-        await portraits
+        await profilePictures
         await index
     }
 

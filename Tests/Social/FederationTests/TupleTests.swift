@@ -10,7 +10,7 @@ struct TupleTests {
     }
 
     @Test("an act is read as it was written")
-    func acts() {
+    func entries() {
         var like = OutboxEntry(.like, by: "ada", id: 9, object: 7)
         like.post = 5
         #expect(OutboxEntry(stored(like.fields)) == like)
@@ -30,12 +30,12 @@ struct TupleTests {
     func records() {
         var host = HostRecord(host: "b.example")
         (host.sent, host.failures, host.nextTry, host.silentSince) = (7, 2, 2_000, 1_000)
-        let late = LateRecord(host: "b.example", act: 7, failures: 1, nextTry: 3_000)
+        let late = LateRecord(host: "b.example", entry: 7, failures: 1, nextTry: 3_000)
         let rule = HostRule(.block, "b.example", comment: "spam")
         let follow = RemoteFollow(of: "ada", by: "bea@b.example", id: "https://b.example/f/1")
         #expect(HostRecord(host.fields) == host && HostRecord(late.fields) == nil)
         #expect(LateRecord(late.fields) == late && LateRecord(host.fields) == nil)
-        let (settled, heard) = (SettledRecord(act: 7, nextTry: 0), HeardRecord(host: "b.example"))
+        let (settled, heard) = (SettledRecord(entry: 7, nextTry: 0), HeardRecord(host: "b.example"))
         #expect(SettledRecord(settled.fields) == settled && HeardRecord(heard.fields) == heard)
         #expect(HostRule(rule.fields) == rule && RemoteFollow(follow.fields) == follow)
         #expect(rule.holds(for: "x.b.example") && rule.holds(for: "b.example") && !rule.holds(for: "xb.example"))

@@ -228,7 +228,7 @@ struct BackupTests {
         } _: { test in
             var settings = Microblog.Settings()
             settings.backups = working
-            let other = Microblog(store: DeedStore(test.store, test.deeds), settings: settings)
+            let other = Microblog(store: ActionCheckingStore(test.store, test.actions), settings: settings)
             let (first, now) = (test.microblog.backups, test.microblog.clock.now)
             let looking = Task { await first.look(now + Self.day) }
             defer { looking.cancel() }

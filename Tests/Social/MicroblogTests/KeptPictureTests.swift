@@ -230,7 +230,7 @@ struct KeptPictureTests {
     @Test(
         "a face that an earlier release kept as it came becomes square and small, at the same address",
         .enabled { await processor.abilities()?.hasSizes ?? false })
-    func portraits() async throws {
+    func profilePictures() async throws {
         let blobs = BlobsInMemory()
         try await TestMicroblog.use {
             $0.blobs = blobs
@@ -250,10 +250,10 @@ struct KeptPictureTests {
                 // One server does the work for all.
                 let claim = Claim([.string("portraits")], in: BlogSpaces.settings, of: blog.database)
                 #expect(try await claim.take(for: .seconds(60)))
-                await other.pictures.shapePortraits(except: &done)
+                await other.pictures.resizeProfilePictures(except: &done)
                 #expect(done.isEmpty)
                 try await claim.release()
-                await other.pictures.shapePortraits(except: &done)
+                await other.pictures.resizeProfilePictures(except: &done)
                 #expect(done == [photo.id.rawValue])
             }
             let face = try #require(try await blog.pictures.image(photo.id))

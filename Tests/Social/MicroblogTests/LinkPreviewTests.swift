@@ -82,13 +82,13 @@ struct LinkPreviewTests {
             let later = blog.clock.now + 2 * 3_600_000
             try await blog.posts.edit(posts[0], "without a link", PostDetails(), as: bob)
             #expect(try await shown(posts[0], blog) == nil)
-            try await blog.previews.tidy(at: later)
+            try await blog.previews.prune(at: later)
             #expect(try await shown(posts[1], blog) == "Its new title")
             try await blog.posts.delete(posts[1], as: bob)
             // Somebody may undo this.
-            try await blog.previews.tidy(at: blog.clock.now)
+            try await blog.previews.prune(at: blog.clock.now)
             #expect(blog.index.read { $0.previews.cards.count } == 1)
-            try await blog.previews.tidy(at: later)
+            try await blog.previews.prune(at: later)
             try await eventually("it is gone") { blog.index.read { $0.previews.cards.isEmpty } }
         }
     }
@@ -102,7 +102,7 @@ struct LinkPreviewTests {
             try await keep("A page", of: "https://a.example/", in: blog)
             try await blog.previews.turn(on: false, by: alice)
             #expect(try await shown(post, blog) == nil)
-            try await blog.previews.tidy(at: blog.clock.now)
+            try await blog.previews.prune(at: blog.clock.now)
             #expect(blog.index.read { $0.previews.cards.isEmpty })
             let later = try await blog.posts.post(Draft(message: "https://b.example/"), as: alice)
             #expect(blog.previews.missing(in: later) == nil)

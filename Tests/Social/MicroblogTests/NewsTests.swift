@@ -10,7 +10,7 @@ struct NewsTests {
         let (slow, quick) = (news.listen(), news.listen())
         var told = quick.makeAsyncIterator()
         for _ in 0..<2_000 {
-            news.tell([.reported])
+            news.publish([.reported])
             #expect(await told.next()?.count == 1)
         }
         var count = 0

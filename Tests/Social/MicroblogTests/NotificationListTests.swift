@@ -14,7 +14,7 @@ struct NotificationListTests {
         let person = state.number(of: "ann")
         let ids = Array(1...UInt64(BlogLimits.notifications + 10))
         func tell(_ id: UInt64) -> Bool {
-            state.tell(Int32(person), .init(id: id, kind: .favourite, from: 0, post: 1, pollEnd: nil))
+            state.notify(Int32(person), .init(id: id, kind: .favourite, from: 0, post: 1, pollEnd: nil))
         }
         for id in isReversed ? ids.reversed() : ids { _ = tell(2 * id) }
         #expect(state.people[person].notifications.map(\.id) == ids.dropFirst(10).map { 2 * $0 })

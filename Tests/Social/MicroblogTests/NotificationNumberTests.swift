@@ -74,7 +74,7 @@ struct NotificationNumberTests {
         try await useOneSecond { test, _ in
             let (blog, first) = (test.microblog, await numbers(test.microblog))
             let id = blog.index.read { ($0.notifications(of: "carol").first?.id ?? 0) - 1 }
-            blog.index.change { $0.tell("carol", Notification(id: id, kind: .poll, from: "carol", post: nil)) }
+            blog.index.change { $0.notify("carol", Notification(id: id, kind: .poll, from: "carol", post: nil)) }
             var now = await numbers(blog)
             let poll = now.removeValue(forKey: "carol")
             #expect(now == first && poll.map(first.values.contains) == false)
@@ -124,7 +124,7 @@ struct NotificationNumberTests {
             let post = try await blog.posts.post(.init(message: "@carol hello"), as: try await test.signIn("bob"))
             // Ids end in 16 bits that are mostly zero, so a double holds them. Those of polls do not.
             blog.index.change { state in
-                state.tell("carol", Notification(id: post.rawValue + 9, kind: .follow, from: "bob", post: nil))
+                state.notify("carol", Notification(id: post.rawValue + 9, kind: .follow, from: "bob", post: nil))
             }
             let rounded = UInt64(Double(post.rawValue + 9))
             #expect(rounded != post.rawValue + 9)

@@ -152,7 +152,7 @@ struct NotificationTests {
             var told: [String] = []
             while told.last != "carol: follow", let batch = await changes.next() {
                 for change in batch {
-                    for (name, notice) in await blog.notifications.notices(toldBy: change) {
+                    for (name, notice) in await blog.notifications.notices(causedBy: change) {
                         told.append("\(name): \(notice.notification.kind)")
                     }
                 }

@@ -88,9 +88,9 @@ struct QuoteTests {
             await expectProblem(.notFound) { try await blog.posts.withdraw(from: quote, quoted: quote, as: bob) }
             // A block by the author of the quote does not protect it.
             try await blog.relationships.relate("bob", .block, true, as: carol)
-            _ = test.deeds.take()
+            _ = test.actions.take()
             for _ in 1...2 { try await blog.posts.withdraw(from: quote, as: bob) }
-            #expect(test.deeds.take() == [.add(.withdrawnQuote(by: "bob", post: quote.rawValue, of: post.rawValue))])
+            #expect(test.actions.take() == [.add(.withdrawnQuote(by: "bob", post: quote.rawValue, of: post.rawValue))])
             try await blog.relationships.relate("bob", .block, false, as: carol)
             try await expect([], .revoked)
             let content = try await blog.timelines.status(quote, for: nil).original.post

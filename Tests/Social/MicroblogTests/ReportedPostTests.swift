@@ -154,17 +154,17 @@ struct ReportedPostTests {
             try await eventually("the report is there") { blog.index.read { $0.openReports.count == 1 } }
             #expect(try await messages(test) == ["you pumpkin"])
             let now = blog.clock.now
-            try await blog.moderation.tidyReports(at: now)
+            try await blog.moderation.pruneReports(at: now)
             _ = try await blog.posts.delete(post, as: bob)
             #expect(try await messages(test) == ["you pumpkin"])
 
             // A server took the report away and crashed before it let the copy expire.
             let server = test.raw(BlogSpaces.server)
             _ = try await server.takeAll(ModerationService.anyReport, from: BlogSpaces.reports, page: Page(limit: 9))
-            try await blog.moderation.tidyReports(at: now)
+            try await blog.moderation.pruneReports(at: now)
             await test.store.pass(milliseconds: 7_200_000)
             #expect(try await copies(test) == 1)
-            try await blog.moderation.tidyReports(at: now + 7_200_000)
+            try await blog.moderation.pruneReports(at: now + 7_200_000)
             await test.store.pass(milliseconds: 500_000)
             #expect(try await copies(test) == 0)
         }
@@ -183,7 +183,7 @@ struct ReportedPostTests {
             _ = try await test.raw(BlogSpaces.server).write(Tuple(report.fields), to: BlogSpaces.reports, key: nil)
             try await eventually("the report is there") { blog.index.read { $0.openReports.count == 1 } }
             #expect(try await found(test).isEmpty)
-            try await blog.moderation.tidyReports(at: blog.clock.now)
+            try await blog.moderation.pruneReports(at: blog.clock.now)
             #expect(try await found(test).isEmpty)
             #expect(try await copies(test) == 0)
         }
@@ -222,7 +222,7 @@ struct ReportedPostTests {
             await test.store.pass(milliseconds: 7_200_000)
             #expect(try await copies(test) == 1)
             clock.set(now: clock.now + 7_200_000, ClockCorrections())
-            let tidying = Task { await blog.moderation.tidyReports(every: .milliseconds(5)) }
+            let tidying = Task { await blog.moderation.pruneReports(every: .milliseconds(5)) }
             defer { tidying.cancel() }
             try await eventually("the copy is gone") {
                 await test.store.pass(milliseconds: 500_000)

@@ -18,7 +18,7 @@ struct RestoringTests {
         settings.passwordRounds = 4
         let secret = try await test.microblog.database.clusterSecret()
         settings.restored = RestoredData(cluster: cluster, time: now, later: state.encoded(secret))
-        let blog = Microblog(store: DeedStore(test.store, test.deeds), settings: settings)
+        let blog = Microblog(store: ActionCheckingStore(test.store, test.actions), settings: settings)
         let running = Task { await blog.run() }
         defer { running.cancel() }
         try await eventually("the restore is finished") {
@@ -153,9 +153,9 @@ struct RestoringTests {
             try await restore(test) {
                 $0.tokens.remove(revoked)
             } _: { blog in
-                let (left, deeds) = (try await admin.allTokens(), try await blog.restoring.undoneDeeds())
+                let (left, actions) = (try await admin.allTokens(), try await blog.restoring.undoneActions())
                 #expect(left.map(\.digest) == [kept])
-                #expect(deeds.map(\.kind) == [.token] && deeds.map(\.name) == ["bob"], "\(deeds)")
+                #expect(actions.map(\.kind) == [.token] && actions.map(\.name) == ["bob"], "\(actions)")
             }
         }
     }
@@ -195,7 +195,7 @@ struct RestoringTests {
             }
             #expect(try await admin.allTokens().map(\.digest) == [new])
             _ = try await blog.sessions.signIn(name: "carol", password: "a third horse on a battery", application: "")
-            #expect(try await blog.restoring.undoneDeeds().map(\.kind) == [.password, .token])
+            #expect(try await blog.restoring.undoneActions().map(\.kind) == [.password, .token])
         }
     }
 
@@ -218,10 +218,10 @@ struct RestoringTests {
                 later.posts.removeAll { $0 == post.rawValue }
                 later.passwords["carol"] = [.string("carol")] + newer.fields
             } _: { blog in
-                let deeds = try await blog.restoring.undoneDeeds()
-                #expect(deeds.map(\.kind) == [.password, .role, .suspension, .signOut, .deletedPosts], "\(deeds)")
-                #expect(deeds.map(\.name) == ["carol", "dora", "mallory", "carol", "bob"])
-                #expect(deeds.last?.detail == "a mistake")
+                let actions = try await blog.restoring.undoneActions()
+                #expect(actions.map(\.kind) == [.password, .role, .suspension, .signOut, .deletedPosts], "\(actions)")
+                #expect(actions.map(\.name) == ["carol", "dora", "mallory", "carol", "bob"])
+                #expect(actions.last?.detail == "a mistake")
                 #expect(blog.index.user(by: carol.session.digest) == nil)
                 #expect(blog.accounts.account(named: "mallory")?.standing == .suspended)
                 #expect(blog.accounts.account(named: "dora")?.role == .user)
@@ -230,10 +230,10 @@ struct RestoringTests {
                         name: "carol", password: TestMicroblog.password, application: "")
                 }
                 await expectProblem(.notAllowed) { try await blog.restoring.doAllAgain(by: bob) }
-                try await blog.restoring.doAgain(deeds[4].id, by: alice)
-                #expect(try await blog.restoring.undoneDeeds().count == 4)
+                try await blog.restoring.doAgain(actions[4].id, by: alice)
+                #expect(try await blog.restoring.undoneActions().count == 4)
                 try await blog.restoring.doAllAgain(by: alice)
-                #expect(try await blog.restoring.undoneDeeds().isEmpty)
+                #expect(try await blog.restoring.undoneActions().isEmpty)
                 #expect(blog.accounts.account(named: "mallory")?.standing == .suspended)
                 #expect(blog.accounts.account(named: "dora")?.role == .user)
                 #expect(blog.index.user(by: carol.session.digest) == nil)
@@ -253,8 +253,8 @@ struct RestoringTests {
                 later.accounts["carol"]?.standing = .suspended
                 later.posts = []
             } _: { blog in
-                let deeds = try await blog.restoring.undoneDeeds()
-                #expect(deeds.map(\.kind) == [.suspension, .deletedPosts], "\(deeds)")
+                let actions = try await blog.restoring.undoneActions()
+                #expect(actions.map(\.kind) == [.suspension, .deletedPosts], "\(actions)")
                 try await blog.restoring.doAllAgain(by: alice)
                 #expect(blog.index.read { $0.posts.ids }.isEmpty)
             }
@@ -268,8 +268,8 @@ struct RestoringTests {
             try await restore(test) {
                 $0.accounts["carol"]?.standing = .deleted
             } _: { blog in
-                let deeds = try await blog.restoring.undoneDeeds()
-                #expect(deeds.map(\.kind) == [.deletedAccount])
+                let actions = try await blog.restoring.undoneActions()
+                #expect(actions.map(\.kind) == [.deletedAccount])
                 try await blog.restoring.doAllAgain(by: alice)
                 #expect(blog.accounts.account(named: "carol") == nil)
             }
@@ -277,8 +277,8 @@ struct RestoringTests {
                 later.sessions = [:]
                 later.time -= 86_400_000
             } _: { blog in
-                let deeds = try await blog.restoring.undoneDeeds()
-                #expect(deeds.isEmpty)
+                let actions = try await blog.restoring.undoneActions()
+                #expect(actions.isEmpty)
             }
         }
     }

@@ -7,7 +7,7 @@ import Testing
 struct TestMicroblog {
     let store: InMemoryTupleStore
     let microblog: Microblog
-    let deeds = DoneDeeds()
+    let actions = CommittedActions()
 
     static let password = "a horse on the battery"
 
@@ -23,7 +23,7 @@ struct TestMicroblog {
         var settings = Microblog.Settings()
         settings.passwordRounds = 4
         configure(&settings)
-        microblog = Microblog(store: DeedStore(store, deeds), settings: settings)
+        microblog = Microblog(store: ActionCheckingStore(store, actions), settings: settings)
     }
 
     /// Gives the body the microblog with alice, an admin, and bob, carol and mallory, who are users.

@@ -23,63 +23,63 @@ package struct OutgoingActivity: Sendable {
         case none
     }
 
-    package var act: OutboxEntry
+    package var entry: OutboxEntry
     package var object: Object
     /// The ids of the people who are addressed by name, besides the followers.
     package var people: [String] = []
 
-    package init(_ act: OutboxEntry, _ object: Object) { (self.act, self.object) = (act, object) }
+    package init(_ entry: OutboxEntry, _ object: Object) { (self.entry, self.object) = (entry, object) }
 
     /// The complete document, with its context. It is the same for all recipients and at each try.
     package func json(at site: SiteAddress) -> JSON { JSON.object([Documents.context]).adding(body(at: site)) }
 
     /// The document without its context.
-    func body(at site: SiteAddress) -> JSON { body(of: act.action, at: site) }
+    func body(at site: SiteAddress) -> JSON { body(of: entry.action, at: site) }
 
     private func body(of action: OutboxEntry.Action, at site: SiteAddress) -> JSON {
-        let (actor, post) = (site.person(act.person), site.post(act.object))
+        let (actor, post) = (site.person(entry.person), site.post(entry.object))
         let everybody: JSON = ["to": .list([Documents.everybody[0]])]
         switch action {
         case .post: return activity("Create", "\(post)#create", at: site).adding(note(at: site))
-        case .edit: return activity("Update", "\(post)#update/\(act.id)", at: site).adding(note(at: site))
+        case .edit: return activity("Update", "\(post)#update/\(entry.id)", at: site).adding(note(at: site))
         case .deleting, .delete:
             return activity("Delete", "\(post)#delete", at: site).adding(everybody)
                 .adding(["object": ["id": .string(post), "type": "Tombstone"]])
         case .boost:
-            let followers = site.followers(of: act.person)
-            return activity("Announce", "\(actor)#boosts/\(act.object)", at: site)
-                .adding(["published": .time(TupleID(act.id).milliseconds)]).adding(everybody)
+            let followers = site.followers(of: entry.person)
+            return activity("Announce", "\(actor)#boosts/\(entry.object)", at: site)
+                .adding(["published": .time(TupleID(entry.id).milliseconds)]).adding(everybody)
                 .adding(["cc": .list([followers] + people), "object": target(at: site)])
-        case .like: return personal("Like", "\(actor)#likes/\(act.object)", at: site)
-        case .follow: return personal("Follow", site.follow(by: act.person, act.object), at: site)
-        case .block: return personal("Block", "\(actor)#blocks/\(act.object)", at: site)
+        case .like: return personal("Like", "\(actor)#likes/\(entry.object)", at: site)
+        case .follow: return personal("Follow", site.follow(by: entry.person, entry.object), at: site)
+        case .block: return personal("Block", "\(actor)#blocks/\(entry.object)", at: site)
         case .undoBoost: return undo(.boost, at: site)
         case .undoLike: return undo(.like, at: site)
         case .undoFollow: return undo(.follow, at: site)
         case .undoBlock: return undo(.block, at: site)
-        case .accept: return answer("Accept", "\(actor)#accepts/\(act.id)", at: site)
-        case .reject: return answer("Reject", "\(actor)#rejects/\(act.id)", at: site)
+        case .accept: return answer("Accept", "\(actor)#accepts/\(entry.id)", at: site)
+        case .reject: return answer("Reject", "\(actor)#rejects/\(entry.id)", at: site)
         case .profile:
-            return activity("Update", "\(actor)#update/\(act.id)", at: site).adding(everybody)
-                .adding(["cc": .list([site.followers(of: act.person)]), "object": target(at: site)])
+            return activity("Update", "\(actor)#update/\(entry.id)", at: site).adding(everybody)
+                .adding(["cc": .list([site.followers(of: entry.person)]), "object": target(at: site)])
         case .deleteAccount:
             return activity("Delete", "\(actor)#delete", at: site).adding(everybody).adding(["object": .string(actor)])
         case .move:
-            return activity("Move", "\(actor)#moves/\(act.object)", at: site)
-                .adding(["to": .list([site.followers(of: act.person)]), "object": .string(actor)])
+            return activity("Move", "\(actor)#moves/\(entry.object)", at: site)
+                .adding(["to": .list([site.followers(of: entry.person)]), "object": .string(actor)])
                 .adding(["target": target(at: site)])
         case .report: return report(at: site)
         }
     }
 
     private func activity(_ type: String, _ id: String, at site: SiteAddress) -> JSON {
-        ["id": .string(id), "type": .string(type), "actor": .string(act.sender(at: site))]
+        ["id": .string(id), "type": .string(type), "actor": .string(entry.sender(at: site))]
     }
 
     /// Nothing in a report says who wrote it.
     private func report(at site: SiteAddress) -> JSON {
         guard case .report(let objects, let comment) = object else { return [:] }
-        return activity("Flag", "\(site.actor)#reports/\(act.object)", at: site)
+        return activity("Flag", "\(site.actor)#reports/\(entry.object)", at: site)
             .adding(people.isEmpty ? [:] : ["to": .list(people)])
             .adding(["object": .list(objects), "content": .string(comment)])
     }
@@ -94,8 +94,8 @@ package struct OutgoingActivity: Sendable {
     private func note(at site: SiteAddress) -> JSON {
         guard case .note(var note) = object else { return ["object": target(at: site)] }
         // Other servers apply an edit only if it is newer than what they have.
-        if act.action == .edit, note.updated == nil { note.updated = TupleID(act.id).milliseconds }
-        let time = act.action == .edit ? note.updated ?? note.published : note.published
+        if entry.action == .edit, note.updated == nil { note.updated = TupleID(entry.id).milliseconds }
+        let time = entry.action == .edit ? note.updated ?? note.published : note.published
         return JSON.object([JSON.Member("published", .time(time))])
             .adding(note.addresses(at: site, also: people)).adding(["object": note.json(at: site, also: people)])
     }
@@ -113,8 +113,8 @@ package struct OutgoingActivity: Sendable {
     private func answer(_ type: String, _ id: String, at site: SiteAddress) -> JSON {
         let follower = target(at: site)
         let follow = JSON.members([
-            "id": act.uri.map { .string($0) }, "type": "Follow", "actor": follower,
-            "object": .string(site.person(act.person)),
+            "id": entry.uri.map { .string($0) }, "type": "Follow", "actor": follower,
+            "object": .string(site.person(entry.person)),
         ])
         return activity(type, id, at: site).adding(["to": [follower], "object": follow])
     }
@@ -125,7 +125,7 @@ package struct OutgoingActivity: Sendable {
         case .person(let person): person.json(at: site)
         case .id(let id): .string(id)
         case .report(let objects, _): .list(objects)
-        case .none: .string(site.post(act.post == 0 ? act.object : act.post))
+        case .none: .string(site.post(entry.post == 0 ? entry.object : entry.post))
         }
     }
 }

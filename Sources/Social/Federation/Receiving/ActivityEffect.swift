@@ -4,7 +4,7 @@ import TupleJSON
 enum ActivityEffect {
     /// It concerns nobody here.
     case nothing
-    case deed(VerifiedActivity.Deed)
+    case apply(VerifiedActivity.Kind)
     /// The activity proves nothing about this object, so its own server must say what it is.
     case object(String)
     /// The person says that this is the new account. That account must say so, too.
@@ -23,20 +23,20 @@ struct Interpreter<Known: KnownState> {
     /// - Parameters:
     ///   - person: the person who did it; nil if nobody here knows this person. Then the activity may turn out to mean nothing.
     ///   - isForwarded: whether the request is signed by somebody else.
-    func meaning(of activity: IncomingActivity, by person: RemotePerson?, isForwarded: Bool) -> ActivityEffect {
+    func effect(of activity: IncomingActivity, by person: RemotePerson?, isForwarded: Bool) -> ActivityEffect {
         switch activity.type {
-        case "Create", "Update": return meaning(ofNote: activity, by: person, isForwarded)
-        case "Delete": return meaning(ofDeletion: activity, by: person, isForwarded)
+        case "Create", "Update": return effect(ofNote: activity, by: person, isForwarded)
+        case "Delete": return effect(ofDeletion: activity, by: person, isForwarded)
         case _ where isForwarded: return .nothing
-        case "Undo": return meaning(ofUndo: activity, by: person)
-        case "Announce": return meaning(ofBoost: activity, by: person)
-        case "Accept": return follower(in: activity, by: person).map { .deed(.accept($0)) } ?? .nothing
-        case "Reject": return follower(in: activity, by: person).map { .deed(.reject($0)) } ?? .nothing
-        case "Move": return meaning(ofMove: activity, by: person)
-        case "Flag": return meaning(ofReport: activity)
+        case "Undo": return effect(ofUndo: activity, by: person)
+        case "Announce": return effect(ofBoost: activity, by: person)
+        case "Accept": return follower(in: activity, by: person).map { .apply(.accept($0)) } ?? .nothing
+        case "Reject": return follower(in: activity, by: person).map { .apply(.reject($0)) } ?? .nothing
+        case "Move": return effect(ofMove: activity, by: person)
+        case "Flag": return effect(ofReport: activity)
         default:
-            guard let deed = deed(of: activity, by: person), !isBlocked(deed, by: person) else { return .nothing }
-            return .deed(deed)
+            guard let kind = kind(of: activity, by: person), !isBlocked(kind, by: person) else { return .nothing }
+            return .apply(kind)
         }
     }
 
@@ -44,40 +44,40 @@ struct Interpreter<Known: KnownState> {
 
     /// The deeds that can be undone.
     /// - isUndone: whether the person takes the deed back, which needs no permission.
-    private func deed(
+    private func kind(
         of activity: IncomingActivity, by person: RemotePerson?, isUndone: Bool = false
-    ) -> VerifiedActivity.Deed? {
+    ) -> VerifiedActivity.Kind? {
         switch activity.type {
-        case "Follow": return personHere(activity.objectID).map { .follow($0) }
-        case "Block": return personHere(activity.objectID).map { .block($0) }
-        case "Like": return postHere(activity.objectID, for: person, isUndone).map { .like($0) }
+        case "Follow": return localUser(activity.objectID).map { .follow($0) }
+        case "Block": return localUser(activity.objectID).map { .block($0) }
+        case "Like": return localPost(activity.objectID, for: person, isUndone).map { .like($0) }
         default: return nil
         }
     }
 
-    private func meaning(ofUndo activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
+    private func effect(ofUndo activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
         // Some servers send only the id of what is undone. Nobody here could find it by that.
         guard activity.object.string == nil, let undone = IncomingActivity(activity.object, within: activity.actor),
             undone.actor == activity.actor
         else { return .nothing }
         switch undone.type {
-        case "Accept": return follower(in: undone, by: person).map { .deed(.reject($0)) } ?? .nothing
+        case "Accept": return follower(in: undone, by: person).map { .apply(.reject($0)) } ?? .nothing
         case "Announce":
             if let post = known.post(uri: undone.objectID) {
-                return person != nil || !post.isRemote ? .deed(.undo(.boost(post), id: undone.id)) : .nothing
+                return person != nil || !post.isRemote ? .apply(.undo(.boost(post), id: undone.id)) : .nothing
             }
             // The boost may still wait for its post, which is fetched first. It must then find that it was undone. But if this server only does not
             // know the boost yet, it would stay for ever.
             guard isCurrent, isFollowed(person), RemoteURL.isValid(undone.objectID) else { return .nothing }
-            return .deed(.undo(.boost(KnownPost(id: 0, author: "", isForAll: true)), id: undone.id))
+            return .apply(.undo(.boost(KnownPost(id: 0, author: "", isForAll: true)), id: undone.id))
         default:
-            return deed(of: undone, by: person, isUndone: true).map { .deed(.undo($0, id: undone.id)) } ?? .nothing
+            return kind(of: undone, by: person, isUndone: true).map { .apply(.undo($0, id: undone.id)) } ?? .nothing
         }
     }
 
-    private func isBlocked(_ deed: VerifiedActivity.Deed, by person: RemotePerson?) -> Bool {
+    private func isBlocked(_ kind: VerifiedActivity.Kind, by person: RemotePerson?) -> Bool {
         guard let person else { return false }
-        switch deed {
+        switch kind {
         case .follow(let name): return known.isBlocked(person.name, name)
         case .like(let post), .boost(let post): return known.isBlocked(person.name, post.author)
         default: return false
@@ -86,13 +86,13 @@ struct Interpreter<Known: KnownState> {
 
     private func isFollowed(_ person: RemotePerson?) -> Bool { person.map { known.isFollowed($0.name) } ?? false }
 
-    private func personHere(_ id: String) -> String? {
-        guard case .person(let name) = site.target(of: id), known.isHere(name) else { return nil }
+    private func localUser(_ id: String) -> String? {
+        guard case .person(let name) = site.target(of: id), known.isLocalUser(name) else { return nil }
         return name
     }
 
     /// A post by somebody here. Likes of other posts interest nobody here.
-    private func postHere(_ id: String, for person: RemotePerson?, _ isUndone: Bool = false) -> KnownPost? {
+    private func localPost(_ id: String, for person: RemotePerson?, _ isUndone: Bool = false) -> KnownPost? {
         known.post(uri: id).flatMap { !$0.isRemote && (isUndone || canRead($0, person)) ? $0 : nil }
     }
 
@@ -101,7 +101,7 @@ struct Interpreter<Known: KnownState> {
     }
 
     /// People here see what those whom they follow boost, whoever wrote it.
-    private func meaning(ofBoost activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
+    private func effect(ofBoost activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
         let id = activity.objectID
         guard let post = known.post(uri: id) else {
             return isFollowed(person) && known.allows(id) ? .object(id) : .nothing
@@ -109,7 +109,7 @@ struct Interpreter<Known: KnownState> {
         let isWanted =
             post.isRemote
             ? isFollowed(person) && (post.isForAll || post.author == person?.name) : canRead(post, person)
-        return isWanted && !isBlocked(.boost(post), by: person) ? .deed(.boost(post)) : .nothing
+        return isWanted && !isBlocked(.boost(post), by: person) ? .apply(.boost(post)) : .nothing
     }
 
     // MARK: - Follows of people here
@@ -120,8 +120,8 @@ struct Interpreter<Known: KnownState> {
         // Nobody here has asked a stranger. And others can answer only for themselves.
         guard let person, follow.types.isEmpty || follow.types.contains("Follow"),
             follow["object"]?.values.first?.id ?? activity.actor == activity.actor,
-            let name = follow["actor"]?.values.first?.id.flatMap(personHere)
-                ?? own.flatMap({ personHere(site.person($0.person)) }),
+            let name = follow["actor"]?.values.first?.id.flatMap(localUser)
+                ?? own.flatMap({ localUser(site.person($0.person)) }),
             known.hasAsked(name, toFollow: person.name)
         else { return nil }
         // This may answer a former follow, which was withdrawn before somebody asked again.
@@ -134,58 +134,58 @@ struct Interpreter<Known: KnownState> {
         ["Accept", "Reject"].contains(activity.type) && site.follow(activity.objectID) != nil
     }
 
-    private func meaning(ofMove activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
+    private func effect(ofMove activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
         // Only those who move can say so, and only their followers need to know.
         guard let person, activity.objectID == activity.actor, known.isLinked(person.name),
             let target = activity.target, target != activity.actor
         else { return .nothing }
-        if let name = personHere(target) {
-            return known.aliases(of: name).contains(activity.actor) ? .deed(.move(to: .here(name))) : .nothing
+        if let name = localUser(target) {
+            return known.aliases(of: name).contains(activity.actor) ? .apply(.move(to: .local(name))) : .nothing
         }
         return known.allows(target) ? .successor(target) : .nothing
     }
 
     // MARK: - Reports
 
-    private func meaning(ofReport activity: IncomingActivity) -> ActivityEffect {
+    private func effect(ofReport activity: IncomingActivity) -> ActivityEffect {
         guard !known.refusesReports(from: RemotePerson.host(of: activity.actor)) else { return .nothing }
         let objects = activity.objects.prefix(FederationLimits.reportedPosts + 1)
         let posts = objects.compactMap { known.post(uri: $0) }.filter { !$0.isRemote }
         var people: [String] = []
         // Some servers name only the posts.
-        for name in objects.compactMap(personHere) + posts.map(\.author) where !people.contains(name) {
+        for name in objects.compactMap(localUser) + posts.map(\.author) where !people.contains(name) {
             people.append(name)
         }
         guard !people.isEmpty else { return .nothing }
         let comment = activity.content.shortened(to: FederationLimits.reportBytes)
-        return .deed(.report(RemoteReport(people: people, posts: posts, comment: comment)))
+        return .apply(.report(RemoteReport(people: people, posts: posts, comment: comment)))
     }
 
     // MARK: - Notes
 
-    private func meaning(ofNote activity: IncomingActivity, by person: RemotePerson?, _ isForwarded: Bool)
+    private func effect(ofNote activity: IncomingActivity, by person: RemotePerson?, _ isForwarded: Bool)
         -> ActivityEffect
     {
         if activity.type == "Update", activity.objectID == activity.actor {
-            return !isForwarded && known.person(id: activity.actor) != nil ? .deed(.changeProfile) : .nothing
+            return !isForwarded && known.person(id: activity.actor) != nil ? .apply(.changeProfile) : .nothing
         }
         guard let note = activity.note else {
             // The activity has only the id of the note, so it must concern somebody here by itself.
             let isWanted =
                 known.post(uri: activity.objectID) != nil || isFollowed(person)
-                || activity.people.contains { personHere($0) != nil }
+                || activity.people.contains { localUser($0) != nil }
             return isWanted && known.allows(activity.objectID) ? .object(activity.objectID) : .nothing
         }
-        guard !Note.types.isDisjoint(with: activity.object.types), let deed = deed(of: note, in: activity, by: person)
+        guard !Note.types.isDisjoint(with: activity.object.types), let kind = kind(of: note, in: activity, by: person)
         else { return .nothing }
         let isProven = !isForwarded && note.author == activity.actor && RemoteURL.areOfOneHost(note.id, activity.actor)
-        if isProven { return .deed(deed) }
+        if isProven { return .apply(kind) }
         return known.allows(note.id) ? .object(note.id) : .nothing
     }
 
     /// The meaning of a note that its author has created or changed.
     /// - Returns: nil if it concerns nobody here.
-    func deed(of note: Note, in activity: IncomingActivity, by person: RemotePerson?) -> VerifiedActivity.Deed? {
+    func kind(of note: Note, in activity: IncomingActivity, by person: RemotePerson?) -> VerifiedActivity.Kind? {
         if let post = known.post(uri: note.id), !post.isFetched || activity.type == "Update" {
             let isByAuthor = post.isRemote && person.map { $0.name == post.author } ?? true
             return isByAuthor && activity.type == "Update" ? .edit(note) : nil
@@ -201,28 +201,28 @@ struct Interpreter<Known: KnownState> {
         if activity.type == "Create" || isRecent, isForFollowers, isFollowed(person) {
             return .post(note, answers: answered)
         }
-        var people = note.people.compactMap(personHere)
+        var people = note.people.compactMap(localUser)
         if let answered, !answered.isRemote { people.append(answered.author) }
         let isBlocked = person.map { person in people.allSatisfy { known.isBlocked(person.name, $0) } } ?? false
         guard answered != nil || !people.isEmpty, people.isEmpty || !isBlocked else { return nil }
         return .post(note, answers: answered)
     }
 
-    private func meaning(
+    private func effect(
         ofDeletion activity: IncomingActivity, by person: RemotePerson?, _ isForwarded: Bool
     ) -> ActivityEffect {
         let isKnown = known.person(id: activity.actor) != nil
         // A deleted account's server tells everybody. Its key is gone already, so nothing could be checked about strangers.
         if activity.objectID == activity.actor {
-            return isKnown && !isForwarded ? .deed(.deleteAccount) : .nothing
+            return isKnown && !isForwarded ? .apply(.deleteAccount) : .nothing
         }
         guard RemoteURL.areOfOneHost(activity.objectID, activity.actor) else { return .nothing }
         if let post = known.post(uri: activity.objectID) {
             guard post.isRemote, person.map({ $0.name == post.author }) ?? true || isForwarded else { return .nothing }
-            return isForwarded ? .object(activity.objectID) : .deed(.delete(uri: activity.objectID))
+            return isForwarded ? .object(activity.objectID) : .apply(.delete(uri: activity.objectID))
         }
         // The deletion may have arrived before the post, so remember it.
-        return isKnown && !isForwarded ? .deed(.delete(uri: activity.objectID)) : .nothing
+        return isKnown && !isForwarded ? .apply(.delete(uri: activity.objectID)) : .nothing
     }
 }
 

@@ -9,8 +9,8 @@ package struct FetchedNote: Sendable {
 /// The new account of somebody who has moved.
 package enum Successor: Sendable {
     /// The user name of somebody here.
-    case here(String)
-    case elsewhere(RemotePerson)
+    case local(String)
+    case remote(RemotePerson)
 }
 
 /// A report by another server (`Flag`). It does not say who complained.

@@ -23,7 +23,7 @@ package struct InboxRequest: Sendable {
         /// The key of the person who signed.
         case signer(ActorResolver)
         /// The profile of a person who has proved to be the signer. If it cannot be fetched, the old one is still good.
-        case profile(ActorResolver, of: RemotePerson, VerifiedActivity.Deed)
+        case profile(ActorResolver, of: RemotePerson, VerifiedActivity.Kind)
         /// A note about which the activity proves nothing.
         case object(String, signer: RemotePerson)
         /// The author of such a note.
@@ -82,7 +82,7 @@ package struct InboxRequest: Sendable {
         if let signer, known.refuses(signer) { return .answer(403) }
         let interpreter = Interpreter(site: site, known: known, isCurrent: isCurrent, now: now)
         let person = isForwarded ? known.person(id: activity.actor) : signer
-        if case .nothing = interpreter.meaning(of: activity, by: person, isForwarded: isForwarded) {
+        if case .nothing = interpreter.effect(of: activity, by: person, isForwarded: isForwarded) {
             // The person who answers a follow may have been found by another server a moment ago.
             isUncertain =
                 signer.map { signature.isValid(for: request, by: $0.key, host: site.host) }
@@ -130,7 +130,7 @@ package struct InboxRequest: Sendable {
     package mutating func resume(_ result: FetchResult, _ known: some KnownState) -> Step {
         switch stage {
         case .signer(let search): return resume(signer: search, result, known)
-        case .profile(let search, let person, let deed): return resume(profile: search, of: person, deed, result, known)
+        case .profile(let search, let person, let kind): return resume(profile: search, of: person, kind, result, known)
         case .object(let id, let signer): return resume(object: id, from: signer, result, known)
         case .author(let search, let note): return resume(author: search, of: note, result, known)
         case .successor(let search, let person): return resume(successor: search, of: person, result, known)
@@ -176,7 +176,7 @@ package struct InboxRequest: Sendable {
         self.signer = signer
         let interpreter = Interpreter(site: site, known: known, isCurrent: isCurrent, now: now)
         let person = isForwarded ? known.person(id: activity.actor) : signer
-        switch interpreter.meaning(of: activity, by: person, isForwarded: isForwarded) {
+        switch interpreter.effect(of: activity, by: person, isForwarded: isForwarded) {
         case .nothing: return finish(.answer(202))
         case .object(let id):
             stage = .object(id, signer: signer)
@@ -185,18 +185,18 @@ package struct InboxRequest: Sendable {
             // Even if the new account is known, it may have named the old one only now.
             let new = known.person(id: id).map { ActorResolver(refreshing: $0, now: now) }
             return search(new ?? ActorResolver(id: id, now: now), known) { .successor($0, of: signer) }
-        case .deed(.changeProfile): return changeProfile(of: signer, to: activity.object, known)
-        case .deed(.move(to: .here(let name))): return move(signer, to: .here(name), site.person(name))
-        case .deed(let deed):
-            guard deed.isShown, signer.fetched + FederationLimits.profileMilliseconds <= now else {
-                return apply(deed, by: signer)
+        case .apply(.changeProfile): return changeProfile(of: signer, to: activity.object, known)
+        case .apply(.move(to: .local(let name))): return move(signer, to: .local(name), site.person(name))
+        case .apply(let kind):
+            guard kind.isShown, signer.fetched + FederationLimits.profileMilliseconds <= now else {
+                return apply(kind, by: signer)
             }
-            return search(ActorResolver(refreshing: signer, now: now), known) { .profile($0, of: signer, deed) }
+            return search(ActorResolver(refreshing: signer, now: now), known) { .profile($0, of: signer, kind) }
         }
     }
 
-    private mutating func apply(_ deed: VerifiedActivity.Deed, by person: RemotePerson) -> Step {
-        finish(.apply(VerifiedActivity(deed, by: person, id: activity?.id ?? "", digest: SHA256.hash(request.body))))
+    private mutating func apply(_ kind: VerifiedActivity.Kind, by person: RemotePerson) -> Step {
+        finish(.apply(VerifiedActivity(kind, by: person, id: activity?.id ?? "", digest: SHA256.hash(request.body))))
     }
 
     private mutating func changeProfile(
@@ -216,19 +216,19 @@ package struct InboxRequest: Sendable {
     }
 
     private mutating func resume(
-        profile: ActorResolver, of person: RemotePerson, _ deed: VerifiedActivity.Deed, _ result: FetchResult,
+        profile: ActorResolver, of person: RemotePerson, _ kind: VerifiedActivity.Kind, _ result: FetchResult,
         _ known: some KnownState
     ) -> Step {
         var search = profile
         switch search.resume(result) {
         case .fetch(let wanted) where fetches < FederationLimits.fetchesPerActivity:
-            stage = .profile(search, of: person, deed)
+            stage = .profile(search, of: person, kind)
             return fetch(wanted, known)
         case .found(let changed):
-            return known.refuses(changed) ? finish(.answer(403)) : apply(deed, by: changed)
+            return known.refuses(changed) ? finish(.answer(403)) : apply(kind, by: changed)
         case .fetch, .nobody, .silence:
-            if case .changeProfile = deed { return finish(.answer(202)) }
-            return apply(deed, by: person)
+            if case .changeProfile = kind { return finish(.answer(202)) }
+            return apply(kind, by: person)
         }
     }
 
@@ -286,8 +286,8 @@ package struct InboxRequest: Sendable {
             return isEmpty ? finish(.answer(202)) : apply(.boostNote(FetchedNote(note, by: author)), by: signer)
         }
         let interpreter = Interpreter(site: site, known: known, isCurrent: isCurrent, now: now)
-        guard let deed = interpreter.deed(of: note, in: activity, by: author) else { return finish(.answer(202)) }
-        return apply(deed, by: author)
+        guard let kind = interpreter.kind(of: note, in: activity, by: author) else { return finish(.answer(202)) }
+        return apply(kind, by: author)
     }
 
     // MARK: - Moving
@@ -310,14 +310,14 @@ package struct InboxRequest: Sendable {
             stage = .successor(search, of: person)
             return fetch(wanted, known)
         case .found(let new):
-            return known.refuses(new) ? finish(.answer(202)) : move(person, to: .elsewhere(new), new.id)
+            return known.refuses(new) ? finish(.answer(202)) : move(person, to: .remote(new), new.id)
         case .silence: return finish(.answer(503))
         case .nobody: return finish(.answer(202))
         }
     }
 }
 
-extension VerifiedActivity.Deed {
+extension VerifiedActivity.Kind {
     /// Whether people here see the person because of this, so that the profile should not be old.
     fileprivate var isShown: Bool {
         switch self {

@@ -7,7 +7,7 @@ package protocol KnownState: Sendable {
     /// The person whose document has the key with this id.
     func person(keyID: String) -> RemotePerson?
     /// Whether somebody has an active account here with exactly this user name.
-    func isHere(_ name: String) -> Bool
+    func isLocalUser(_ name: String) -> Bool
     /// The post with this id, from here or elsewhere.
     func post(uri: String) -> KnownPost?
     /// Whether an admin blocks this host, or a domain above it. Ask also with full names, because rules can be about one person.
@@ -63,7 +63,7 @@ package struct KnownPost: Hashable, Sendable {
 
 /// Something that a person elsewhere did, and that was checked. `Microblog` applies it in one transaction.
 package struct VerifiedActivity: Sendable {
-    package indirect enum Deed: Sendable {
+    package indirect enum Kind: Sendable {
         /// Follows the person here with this user name.
         case follow(String)
         /// - answers: the post that the note answers, if it is known here.
@@ -89,11 +89,11 @@ package struct VerifiedActivity: Sendable {
         case changeProfile
         case deleteAccount
         /// - id: the id of the activity that is undone.
-        case undo(Deed, id: String)
+        case undo(Kind, id: String)
     }
 
     package var person: RemotePerson
-    package var deed: Deed
+    package var kind: Kind
     /// The id of the activity.
     package var id: String
     /// The SHA-256 of the body: see `SeenActivity`.
@@ -101,9 +101,9 @@ package struct VerifiedActivity: Sendable {
 
     /// The id by which the act can be undone: that of the post for posts, because a `Delete` names the post, and else that of the activity. Pass it to
     /// `SeenActivity.apply`, and the ids in `delete` and `undo` to `SeenActivity.undo`.
-    package var undoableID: String { if case .post(let note, _) = deed { note.id } else { id } }
+    package var undoableID: String { if case .post(let note, _) = kind { note.id } else { id } }
 
-    package init(_ deed: Deed, by person: RemotePerson, id: String, digest: [UInt8]) {
-        (self.deed, self.person, self.id, self.digest) = (deed, person, id, digest)
+    package init(_ kind: Kind, by person: RemotePerson, id: String, digest: [UInt8]) {
+        (self.kind, self.person, self.id, self.digest) = (kind, person, id, digest)
     }
 }

@@ -50,7 +50,7 @@ extension DeliveryScheduler {
             hosts[change.host]?.storedRecord = change.record
             hosts[change.host]?.storedLate = change.late
         }
-        for act in written.deletions { remove(act) }
+        for entry in written.deletions { remove(entry) }
         let position = position
         for name in hosts.compactMap({ $0.value.isForgettable(position) ? $0.key : nil }) { hosts[name] = nil }
     }
@@ -59,15 +59,15 @@ extension DeliveryScheduler {
     private mutating func repeatLater(_ failed: Writing) {
         (isChanged, hasSent) = (true, true)
         heard.formUnion(failed.heard)
-        for act in failed.deletions { deletions.postpone(act, by: 1_000) }
+        for entry in failed.deletions { deletions.postpone(entry, by: 1_000) }
         for change in failed.changes {
             guard let host = hosts[change.host] else { continue }
             var record = HostRecord(host: change.host)
             record.failures = -1
             hosts[change.host]?.storedRecord = record
-            let acts = Set((host.storedLate + change.late).map(\.act)).sorted()
-            hosts[change.host]?.storedLate = acts.map {
-                LateRecord(host: change.host, act: $0, failures: -1, nextTry: 0)
+            let entries = Set((host.storedLate + change.late).map(\.entry)).sorted()
+            hosts[change.host]?.storedLate = entries.map {
+                LateRecord(host: change.host, entry: $0, failures: -1, nextTry: 0)
             }
         }
     }
@@ -77,7 +77,7 @@ extension DeliveryScheduler {
         let progress = progress(movesPosition: true)
         // Without this record, some server continues.
         guard progress.isComplete, writing == nil else { return progress.steps }
-        let settled = SettledRecord(act: max(acts.newest, position), nextTry: nextDue ?? 0)
+        let settled = SettledRecord(entry: max(entries.newest, position), nextTry: nextDue ?? 0)
         return progress.steps + [
             .takeIfAny(space: FederationSpaces.hosts, .init(SettledRecord.template)),
             .write(settled.fields, to: FederationSpaces.hosts),
@@ -124,12 +124,12 @@ extension DeliveryScheduler {
             if record != host.storedRecord {
                 steps += Self.replace(HostRecord.template(of: name), by: record?.fields)
             }
-            for late in host.storedLate where !host.late.contains(where: { $0.act == late.act }) {
-                steps += Self.replace(LateRecord.template(of: name, late.act), by: nil)
+            for late in host.storedLate where !host.late.contains(where: { $0.entry == late.entry }) {
+                steps += Self.replace(LateRecord.template(of: name, late.entry), by: nil)
             }
             for late in host.late where !host.storedLate.contains(late) {
-                let lease = Timeout.milliseconds(FederationLimits.actMilliseconds)
-                steps += Self.replace(LateRecord.template(of: name, late.act), by: late.fields, lease: lease)
+                let lease = Timeout.milliseconds(FederationLimits.outboxMilliseconds)
+                steps += Self.replace(LateRecord.template(of: name, late.entry), by: late.fields, lease: lease)
             }
             if heard.contains(name) {
                 let template = Template(HeardRecord(host: name).fields.map { .literal($0) })
@@ -154,10 +154,10 @@ extension DeliveryScheduler {
         let due = deletions.due(at: now).prefix(FederationLimits.stepsPerRecord / 2)
         guard !due.isEmpty else { return nil }
         var writing = Writing(deletions: Array(due))
-        for act in due.compactMap({ acts[$0] }) {
-            var deletion = OutboxEntry(.delete, by: act.person, isByServer: true, object: act.object)
-            (deletion.to, deletion.isForFollowers) = (act.to, act.isForFollowers)
-            let template = act.fields.prefix(3).map { TemplateField.literal($0) } + [.any, .any]
+        for entry in due.compactMap({ entries[$0] }) {
+            var deletion = OutboxEntry(.delete, by: entry.person, isByServer: true, object: entry.object)
+            (deletion.to, deletion.isForFollowers) = (entry.to, entry.isForFollowers)
+            let template = entry.fields.prefix(3).map { TemplateField.literal($0) } + [.any, .any]
             writing.steps += [
                 .take(space: FederationSpaces.out, .init(Template(template))), deletion.step(),
             ]

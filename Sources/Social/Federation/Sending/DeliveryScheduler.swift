@@ -19,9 +19,9 @@ package struct DeliveryScheduler: Sendable {
             }
         }
 
-        var act: OutboxEntry {
+        var entry: OutboxEntry {
             switch self {
-            case .deliver(let act, _), .refresh(let act, _): act
+            case .deliver(let entry, _), .refresh(let entry, _): entry
             }
         }
     }
@@ -37,7 +37,7 @@ package struct DeliveryScheduler: Sendable {
         case refreshed
     }
 
-    var acts = OutboxQueue()
+    var entries = OutboxQueue()
     /// The servers that have something to receive, or a record.
     var hosts: [String: HostProgress] = [:]
     /// The newest act whose recipients are known.
@@ -62,12 +62,12 @@ package struct DeliveryScheduler: Sendable {
     /// - Parameters:
     ///   - acts: all acts that exist, in any order.
     ///   - hosts, late: the records of the courier before this one.
-    package init(_ acts: [OutboxEntry], _ hosts: [HostRecord], _ late: [LateRecord]) {
+    package init(_ entries: [OutboxEntry], _ hosts: [HostRecord], _ late: [LateRecord]) {
         position = hosts.first { $0.host == HostRecord.others }?.sent ?? 0
         assigned = position
-        for act in acts.sorted(by: { $0.id < $1.id }) { add(act) }
+        for entry in entries.sorted(by: { $0.id < $1.id }) { add(entry) }
         for record in hosts where record.host != HostRecord.others { self.hosts[record.host] = HostProgress(record) }
-        for record in late.sorted(by: { $0.act < $1.act }) {
+        for record in late.sorted(by: { $0.entry < $1.entry }) {
             self.hosts[record.host, default: HostProgress(host: record.host)].late.append(record)
             self.hosts[record.host]?.storedLate.append(record)
         }
@@ -76,15 +76,15 @@ package struct DeliveryScheduler: Sendable {
     // MARK: - News
 
     /// An act was written. Acts must come in the order of their ids.
-    package mutating func add(_ act: OutboxEntry) {
-        acts.add(act)
-        if act.action == .deleting { deletions.add(act) }
+    package mutating func add(_ entry: OutboxEntry) {
+        entries.add(entry)
+        if entry.action == .deleting { deletions.add(entry) }
     }
 
     /// The act's lease has ended, or its tuple was taken.
-    package mutating func remove(_ act: UInt64) {
-        acts.remove(act)
-        deletions.remove(act)
+    package mutating func remove(_ entry: UInt64) {
+        entries.remove(entry)
+        deletions.remove(entry)
     }
 
     /// The server has sent us something, so it can be reached again. The next record removes its `HeardRecord`.
@@ -113,36 +113,36 @@ package struct DeliveryScheduler: Sendable {
 
     /// Finds out who must receive the newest acts. That may be thousands of people, so it is asked once for each act.
     private mutating func assign(at now: UInt64, _ recipients: some Recipients) {
-        while let act = acts.first(after: assigned, where: { _ in true }) {
-            assigned = act.id
-            if act.action == .deleting { continue }
-            for host in recipients.hosts(for: act) {
-                hosts[host, default: HostProgress(host: host)].enqueue(act.id, at: now)
+        while let entry = entries.first(after: assigned, where: { _ in true }) {
+            assigned = entry.id
+            if entry.action == .deleting { continue }
+            for host in recipients.hosts(for: entry) {
+                hosts[host, default: HostProgress(host: host)].enqueue(entry.id, at: now)
                 ready.insert(host)
             }
         }
-        assigned = max(assigned, acts.newest)
+        assigned = max(assigned, entries.newest)
     }
 
     private mutating func tasks(for name: String, at now: UInt64, _ recipients: some Recipients) -> [DeliveryTask] {
         guard var host = hosts[name] else { return [] }
         defer { hosts[name] = host }
         var tasks: [DeliveryTask] = []
-        if host.late.contains(where: { acts[$0.act] == nil }) {
-            host.late.removeAll { acts[$0.act] == nil }
+        if host.late.contains(where: { entries[$0.entry] == nil }) {
+            host.late.removeAll { entries[$0.entry] == nil }
             isChanged = true
         }
         if host.attempt?.isInFlight != true {
-            if now >= host.record.nextTry, let act = nextAct(for: &host, at: now, recipients) {
-                tasks.append(Self.begin(act, &host.attempt, at: name))
+            if now >= host.record.nextTry, let entry = nextEntry(for: &host, at: now, recipients) {
+                tasks.append(Self.begin(entry, &host.attempt, at: name))
             } else if host.isBehind, host.attempt?.isInFlight != true {
                 alarm = min(alarm, host.record.nextTry)
             }
         }
         tasks += follows(for: name, &host)
-        if host.lateAttempt?.isInFlight != true, !host.isSilent, let (act, time) = nextLate(of: host, at: now) {
+        if host.lateAttempt?.isInFlight != true, !host.isSilent, let (entry, time) = nextLate(of: host, at: now) {
             if time <= now {
-                tasks.append(Self.begin(act, &host.lateAttempt, at: name))
+                tasks.append(Self.begin(entry, &host.lateAttempt, at: name))
             } else {
                 alarm = min(alarm, time)
             }
@@ -150,22 +150,22 @@ package struct DeliveryScheduler: Sendable {
         return tasks
     }
 
-    private static func begin(_ act: OutboxEntry, _ attempt: inout HostProgress.Attempt?, at host: String)
+    private static func begin(_ entry: OutboxEntry, _ attempt: inout HostProgress.Attempt?, at host: String)
         -> DeliveryTask
     {
-        var next = HostProgress.Attempt(act: act.id)
-        if let attempt, attempt.act == act.id { next = attempt }
+        var next = HostProgress.Attempt(entry: entry.id)
+        if let attempt, attempt.entry == entry.id { next = attempt }
         next.isInFlight = true
         attempt = next
-        return next.needsRefresh ? .refresh(act, at: host) : .deliver(act, to: host)
+        return next.needsRefresh ? .refresh(entry, at: host) : .deliver(entry, to: host)
     }
 
     /// The act that the server receives next in its turn; nil if there is none, or if it must wait.
-    private mutating func nextAct(
+    private mutating func nextEntry(
         for host: inout HostProgress, at now: UInt64, _ recipients: some Recipients
     ) -> OutboxEntry? {
         while true {
-            while let first = host.queue.first, acts[first] == nil { host.settle(first) }
+            while let first = host.queue.first, entries[first] == nil { host.settle(first) }
             if host.queue.isEmpty, host.isBehind {
                 let next = waiting(for: host, recipients)
                 if next.isEmpty { host.catchUp(to: assigned) } else { host.resume(with: next) }
@@ -173,23 +173,23 @@ package struct DeliveryScheduler: Sendable {
             }
             // A companion of the last act may still be under way.
             guard host.attempt?.isInFlight != true else { return nil }
-            guard let act = host.queue.first.flatMap({ acts[$0] }) else { return nil }
+            guard let entry = host.queue.first.flatMap({ entries[$0] }) else { return nil }
             // An edit or deletion must not overtake the post. And if a deletion may still be undone, it is not certain yet what must be sent.
-            let earlier = host.late.last { acts[$0.act]?.object == act.object }
-            guard let time = earlier?.nextTry ?? deletions.time(of: act.object) else { return act }
-            guard postpone(act.id, of: &host, until: time, at: now) else { return nil }
+            let earlier = host.late.last { entries[$0.entry]?.object == entry.object }
+            guard let time = earlier?.nextTry ?? deletions.time(of: entry.object) else { return entry }
+            guard postpone(entry.id, of: &host, until: time, at: now) else { return nil }
         }
     }
 
     /// The next acts for a server that is behind: one, or several about follows.
     private func waiting(for host: HostProgress, _ recipients: some Recipients) -> [UInt64] {
-        let (name, late) = (host.record.host, Set(host.late.map(\.act)))
+        let (name, late) = (host.record.host, Set(host.late.map(\.entry)))
         let limit = host.isSilent ? 1 : FederationLimits.followsAtOnce
         var waiting: [UInt64] = []
         while waiting.count < limit {
-            let next = acts.first(after: waiting.last ?? host.record.sent, upTo: assigned) { act in
-                act.action != .deleting && !late.contains(act.id) && host.companions[act.id] != .done
-                    && recipients.isRecipient(name, of: act)
+            let next = entries.first(after: waiting.last ?? host.record.sent, upTo: assigned) { entry in
+                entry.action != .deleting && !late.contains(entry.id) && host.companions[entry.id] != .done
+                    && recipients.isRecipient(name, of: entry)
             }
             guard let next else { break }
             waiting.append(next.id)
@@ -203,15 +203,15 @@ package struct DeliveryScheduler: Sendable {
     /// the answer that makes somebody a follower.
     private func follows(for name: String, _ host: inout HostProgress) -> [DeliveryTask] {
         guard let first = host.attempt, first.isInFlight, !first.needsRefresh, !host.isSilent,
-            acts[first.act]?.isAboutFollow == true
+            entries[first.entry]?.isAboutFollow == true
         else { return [] }
         var (tasks, people): ([DeliveryTask], Set<[String]>) = ([], [])
         for id in host.queue.prefix(FederationLimits.followsAtOnce) {
             // What concerns the same two people must arrive in its order.
-            guard let act = acts[id], act.isAboutFollow, people.insert([act.person] + act.to).inserted,
-                !host.late.contains(where: { acts[$0.act]?.object == act.object })
+            guard let entry = entries[id], entry.isAboutFollow, people.insert([entry.person] + entry.to).inserted,
+                !host.late.contains(where: { entries[$0.entry]?.object == entry.object })
             else { break }
-            if id != first.act, host.beginCompanion(id) { tasks.append(.deliver(act, to: name)) }
+            if id != first.entry, host.beginCompanion(id) { tasks.append(.deliver(entry, to: name)) }
         }
         return tasks
     }
@@ -219,15 +219,15 @@ package struct DeliveryScheduler: Sendable {
     /// Lets later acts overtake this one.
     /// - Returns: false if there are too many such acts. Then the server is tried again later.
     private mutating func postpone(
-        _ act: UInt64, of host: inout HostProgress, until time: UInt64, failures: Int = 0, at now: UInt64
+        _ entry: UInt64, of host: inout HostProgress, until time: UInt64, failures: Int = 0, at now: UInt64
     ) -> Bool {
         isChanged = true
         guard host.late.count < FederationLimits.latePerHost else {
-            host.fail(act, pause: 0, at: now)
+            host.fail(entry, pause: 0, at: now)
             return false
         }
-        host.late.append(LateRecord(host: host.record.host, act: act, failures: failures, nextTry: time))
-        host.settle(act)
+        host.late.append(LateRecord(host: host.record.host, entry: entry, failures: failures, nextTry: time))
+        host.settle(entry)
         return true
     }
 
@@ -235,10 +235,10 @@ package struct DeliveryScheduler: Sendable {
     private func nextLate(of host: HostProgress, at now: UInt64) -> (OutboxEntry, UInt64)? {
         var objects: Set<UInt64> = []
         let first = host.late.compactMap { record -> (OutboxEntry, UInt64)? in
-            guard let act = acts[record.act], objects.insert(act.object).inserted else { return nil }
+            guard let entry = entries[record.entry], objects.insert(entry.object).inserted else { return nil }
             // A deletion is certain only after it is recorded, which takes a moment longer.
-            let certain = deletions.time(of: act.object).map { max($0, now + 1_000) } ?? 0
-            return (act, max(record.nextTry, certain))
+            let certain = deletions.time(of: entry.object).map { max($0, now + 1_000) } ?? 0
+            return (entry, max(record.nextTry, certain))
         }
         return first.min { ($0.1, $0.0.id) < ($1.1, $1.0.id) }
     }
@@ -282,8 +282,8 @@ package struct DeliveryScheduler: Sendable {
 
     package mutating func finish(_ task: DeliveryTask, _ outcome: Outcome, at now: UInt64) {
         guard var host = hosts[task.host] else { return }
-        let id = task.act.id
-        if var attempt = host.attempt, attempt.isInFlight, attempt.act == id {
+        let id = task.entry.id
+        if var attempt = host.attempt, attempt.isInFlight, attempt.entry == id {
             attempt.isInFlight = false
             if attempt.needsRefresh, outcome != .silence {
                 (attempt.needsRefresh, attempt.isRefreshed) = (false, true)
@@ -292,7 +292,7 @@ package struct DeliveryScheduler: Sendable {
                 host.attempt = attempt
                 finish(&host, attempt, outcome, at: now)
             }
-        } else if var attempt = host.lateAttempt, attempt.isInFlight, attempt.act == id {
+        } else if var attempt = host.lateAttempt, attempt.isInFlight, attempt.entry == id {
             attempt.isInFlight = false
             if attempt.needsRefresh, outcome != .silence {
                 (attempt.needsRefresh, attempt.isRefreshed) = (false, true)
@@ -302,7 +302,7 @@ package struct DeliveryScheduler: Sendable {
                 finishLate(&host, attempt, outcome, at: now)
             }
         } else if host.companions[id] == .inFlight {
-            let verdict = Self.verdict(outcome, HostProgress.Attempt(act: id))
+            let verdict = Self.verdict(outcome, HostProgress.Attempt(entry: id))
             hasSent = hasSent || verdict.isSettled
             host.finishCompanion(id, isSettled: verdict.isSettled)
         }
@@ -316,27 +316,27 @@ package struct DeliveryScheduler: Sendable {
     ) {
         switch Self.verdict(outcome, attempt, after: host.record.failures) {
         case .settled:
-            if outcome == .nothing, let time = acts[attempt.act].flatMap({ deletions.time(of: $0.object) }) {
+            if outcome == .nothing, let time = entries[attempt.entry].flatMap({ deletions.time(of: $0.object) }) {
                 // The post was deleted a moment ago. If that is undone, the post must be sent.
-                _ = postpone(attempt.act, of: &host, until: time, at: now)
+                _ = postpone(attempt.entry, of: &host, until: time, at: now)
                 return
             }
-            host.settle(attempt.act)
+            host.settle(attempt.entry)
             guard outcome != .nothing else { return }
             host.answer(at: now)
             hasSent = true
         case .moved: host.attempt?.needsRefresh = true
-        case .pause(let pause): host.fail(attempt.act, pause: pause, at: now)
+        case .pause(let pause): host.fail(attempt.entry, pause: pause, at: now)
         case .late:
             let next = now + HostProgress.pause(1, for: host.record.host)
-            if postpone(attempt.act, of: &host, until: next, failures: 1, at: now) { host.answer(at: now) }
+            if postpone(attempt.entry, of: &host, until: next, failures: 1, at: now) { host.answer(at: now) }
         }
     }
 
     private mutating func finishLate(
         _ host: inout HostProgress, _ attempt: HostProgress.Attempt, _ outcome: Outcome, at now: UInt64
     ) {
-        guard let place = host.late.firstIndex(where: { $0.act == attempt.act }) else { return host.lateAttempt = nil }
+        guard let place = host.late.firstIndex(where: { $0.entry == attempt.entry }) else { return host.lateAttempt = nil }
         let wanted: UInt64
         switch Self.verdict(outcome, attempt) {
         case .settled:
@@ -358,7 +358,7 @@ package struct DeliveryScheduler: Sendable {
     /// The next time at which `begin` or `record` has something to do without any news, in milliseconds since 1970; 0 if they have something to do now.
     /// Nil if that is never the case.
     package func nextTime(_ recipients: some Recipients) -> UInt64? {
-        if !ready.isEmpty || assigned < acts.newest || isChanged && writing == nil { return 0 }
+        if !ready.isEmpty || assigned < entries.newest || isChanged && writing == nil { return 0 }
         return nextDue
     }
 

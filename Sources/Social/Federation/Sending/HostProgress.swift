@@ -2,7 +2,7 @@
 struct HostProgress: Sendable {
     /// The try of one act, until the act is settled or another one comes first.
     struct Attempt: Sendable {
-        let act: UInt64
+        let entry: UInt64
         var isInFlight = false
         /// An inbox has moved, so fetch the people again first. `isRefreshed` says that this was done.
         var needsRefresh = false
@@ -47,10 +47,10 @@ struct HostProgress: Sendable {
     // MARK: - Waiting acts
 
     /// Adds an act that is newer than all before.
-    mutating func enqueue(_ act: UInt64, at now: UInt64) {
-        guard act > record.sent, !isBehind, !late.contains(where: { $0.act == act }) else { return }
+    mutating func enqueue(_ entry: UInt64, at now: UInt64) {
+        guard entry > record.sent, !isBehind, !late.contains(where: { $0.entry == entry }) else { return }
         guard queue.count < FederationLimits.queuePerHost else { return fallBehind(at: now) }
-        queue.append(act)
+        queue.append(entry)
     }
 
     private mutating func fallBehind(at time: UInt64) {
@@ -59,16 +59,16 @@ struct HostProgress: Sendable {
     }
 
     /// Continues with acts that were searched.
-    mutating func resume(with acts: [UInt64]) {
-        queue = acts
+    mutating func resume(with entries: [UInt64]) {
+        queue = entries
         companions = companions.filter { $0.value != .failed }
         promote()
     }
 
     /// No act up to this one is left for the server.
-    mutating func catchUp(to act: UInt64) {
+    mutating func catchUp(to entry: UInt64) {
         isBehind = false
-        (record.sent, record.nextTry) = (max(record.sent, act), 0)
+        (record.sent, record.nextTry) = (max(record.sent, entry), 0)
         (record.failures, record.silentSince) = (0, 0)
         companions = [:]
     }
@@ -76,13 +76,13 @@ struct HostProgress: Sendable {
     // MARK: - Companions
 
     /// - Returns: false if the act was begun before.
-    mutating func beginCompanion(_ act: UInt64) -> Bool {
-        guard companions[act] == nil else { return false }
-        companions[act] = .inFlight
+    mutating func beginCompanion(_ entry: UInt64) -> Bool {
+        guard companions[entry] == nil else { return false }
+        companions[entry] = .inFlight
         return true
     }
 
-    mutating func finishCompanion(_ act: UInt64, isSettled: Bool) { companions[act] = isSettled ? .done : .failed }
+    mutating func finishCompanion(_ entry: UInt64, isSettled: Bool) { companions[entry] = isSettled ? .done : .failed }
 
     /// After the first act is settled, its companions take its place.
     private mutating func promote() {
@@ -93,7 +93,7 @@ struct HostProgress: Sendable {
             case .done:
                 queue.removeFirst()
                 record.sent = max(record.sent, first)
-            case .inFlight: return attempt = Attempt(act: first, isInFlight: true)
+            case .inFlight: return attempt = Attempt(entry: first, isInFlight: true)
             case .failed: return
             }
         }
@@ -102,10 +102,10 @@ struct HostProgress: Sendable {
     // MARK: - Outcomes
 
     /// The act needs no further try, at least not in its turn.
-    mutating func settle(_ act: UInt64) {
-        queue.removeAll { $0 <= act }
-        record.sent = max(record.sent, act)
-        if attempt?.act == act { attempt = nil }
+    mutating func settle(_ entry: UInt64) {
+        queue.removeAll { $0 <= entry }
+        record.sent = max(record.sent, entry)
+        if attempt?.entry == entry { attempt = nil }
         promote()
     }
 
@@ -116,11 +116,11 @@ struct HostProgress: Sendable {
 
     /// The server must be tried again later, with the same act.
     /// - pause: as the server wants; 0 if it did not say.
-    mutating func fail(_ act: UInt64, pause: UInt64, at now: UInt64) {
+    mutating func fail(_ entry: UInt64, pause: UInt64, at now: UInt64) {
         record.failures = min(record.failures + 1, 1_000)
         if record.silentSince == 0 { record.silentSince = max(1, now) }
-        record.sent = max(record.sent, act - 1)
-        queue = [act]
+        record.sent = max(record.sent, entry - 1)
+        queue = [entry]
         isBehind = true
         let silence = now - min(now, record.silentSince)
         record.nextTry = now + Self.pause(record.failures, silence: silence, wanted: pause, for: record.host)

@@ -6,11 +6,11 @@ struct OutboxQueue: Sendable {
 
     private struct Written {
         var hour: UInt64
-        var acts = 0
+        var entries = 0
         var follows = 0
     }
 
-    private var acts: [UInt64: OutboxEntry] = [:]
+    private var entries: [UInt64: OutboxEntry] = [:]
     /// The ids, oldest first. Ids of removed acts are dropped later, all at once.
     private var order: [UInt64] = []
     /// How many acts and follows each person has written in the latest hour in which they wrote any.
@@ -18,31 +18,31 @@ struct OutboxQueue: Sendable {
     /// The id of the newest act that was ever added.
     private(set) var newest: UInt64 = 0
 
-    subscript(id: UInt64) -> OutboxEntry? { acts[id] }
+    subscript(id: UInt64) -> OutboxEntry? { entries[id] }
 
     /// Adds an act that is newer than all others. Others are ignored, because they are known already.
-    mutating func add(_ act: OutboxEntry) {
-        guard act.id > newest else { return }
-        newest = act.id
-        if !act.isByServer {
+    mutating func add(_ entry: OutboxEntry) {
+        guard entry.id > newest else { return }
+        newest = entry.id
+        if !entry.isByServer {
             // The ids decide, so that the next sender of the cluster leaves out the same acts.
-            let hour = TupleID(act.id).milliseconds / Self.hour
-            var count = written[act.person].flatMap { $0.hour == hour ? $0 : nil } ?? Written(hour: hour)
-            let isFollow = act.action == .follow
-            if isFollow { count.follows += 1 } else { count.acts += 1 }
-            written[act.person] = count
+            let hour = TupleID(entry.id).milliseconds / Self.hour
+            var count = written[entry.person].flatMap { $0.hour == hour ? $0 : nil } ?? Written(hour: hour)
+            let isFollow = entry.action == .follow
+            if isFollow { count.follows += 1 } else { count.entries += 1 }
+            written[entry.person] = count
             let isTooMuch =
                 isFollow
-                ? count.follows > FederationLimits.followsPerHour : count.acts > FederationLimits.actsPerHour
+                ? count.follows > FederationLimits.followsPerHour : count.entries > FederationLimits.entriesPerHour
             guard !isTooMuch else { return }
         }
-        acts[act.id] = act
-        order.append(act.id)
+        entries[entry.id] = entry
+        order.append(entry.id)
     }
 
     mutating func remove(_ id: UInt64) {
-        guard acts.removeValue(forKey: id) != nil, order.count > 2 * acts.count + 100 else { return }
-        order.removeAll { acts[$0] == nil }
+        guard entries.removeValue(forKey: id) != nil, order.count > 2 * entries.count + 100 else { return }
+        order.removeAll { entries[$0] == nil }
     }
 
     /// The oldest act in a range of ids for which a condition holds.
@@ -54,7 +54,7 @@ struct OutboxQueue: Sendable {
         }
         for id in order[low...] {
             if id > last { return nil }
-            if let act = acts[id], isWanted(act) { return act }
+            if let entry = entries[id], isWanted(entry) { return entry }
         }
         return nil
     }

@@ -5,16 +5,16 @@ struct PendingDeletions: Sendable {
     /// When each deletion is sent, by the ids of the acts with `deleting`.
     private var times: [UInt64: UInt64] = [:]
     /// The acts by the ids of their posts.
-    private var acts: [UInt64: UInt64] = [:]
+    private var entries: [UInt64: UInt64] = [:]
 
-    mutating func add(_ act: OutboxEntry) {
-        times[act.id] = TupleID(act.id).milliseconds + FederationLimits.deletionMilliseconds
-        acts[act.object] = act.id
+    mutating func add(_ entry: OutboxEntry) {
+        times[entry.id] = TupleID(entry.id).milliseconds + FederationLimits.deletionMilliseconds
+        entries[entry.object] = entry.id
     }
 
-    mutating func remove(_ act: UInt64) {
-        guard times.removeValue(forKey: act) != nil else { return }
-        acts = acts.filter { $0.value != act }
+    mutating func remove(_ entry: UInt64) {
+        guard times.removeValue(forKey: entry) != nil else { return }
+        entries = entries.filter { $0.value != entry }
     }
 
     /// Ids may be ahead of the time, if a clock was wrong once. So no deletion waits longer than a minute from now on.
@@ -22,10 +22,10 @@ struct PendingDeletions: Sendable {
         times = times.mapValues { min($0, now + FederationLimits.deletionMilliseconds) }
     }
 
-    mutating func postpone(_ act: UInt64, by milliseconds: UInt64) { times[act]? += milliseconds }
+    mutating func postpone(_ entry: UInt64, by milliseconds: UInt64) { times[entry]? += milliseconds }
 
     /// When it is certain whether a post is deleted; nil if that is certain already.
-    func time(of post: UInt64) -> UInt64? { acts[post].flatMap { times[$0] } }
+    func time(of post: UInt64) -> UInt64? { entries[post].flatMap { times[$0] } }
 
     /// The acts whose time has come, oldest first.
     func due(at now: UInt64) -> [UInt64] { times.filter { $0.value <= now }.keys.sorted() }

@@ -40,56 +40,56 @@ package struct HostRecord: Hashable, Sendable {
     }
 }
 
-/// An act that one server refused for now, and that is retried separately: `("late", host, act, failures, next try)` in `FederationSpaces.hosts`.
+/// An act that one server refused for now, and that is retried separately: `("late", host, entry, failures, next try)` in `FederationSpaces.hosts`.
 /// Later acts about the same post wait for it, and all others do not.
 package struct LateRecord: Hashable, Sendable {
     package var host: String
-    package var act: UInt64
+    package var entry: UInt64
     package var failures: Int
     /// Milliseconds since 1970.
     package var nextTry: UInt64
 
-    package init(host: String, act: UInt64, failures: Int, nextTry: UInt64) {
-        (self.host, self.act, self.failures, self.nextTry) = (host, act, failures, nextTry)
+    package init(host: String, entry: UInt64, failures: Int, nextTry: UInt64) {
+        (self.host, self.entry, self.failures, self.nextTry) = (host, entry, failures, nextTry)
     }
 
     package init?(_ fields: [Value]) {
-        guard fields.count == 5, fields[0].text == "late", let host = fields[1].text, let act = fields[2].id,
+        guard fields.count == 5, fields[0].text == "late", let host = fields[1].text, let entry = fields[2].id,
             let failures = fields[3].id, let nextTry = fields[4].id
         else { return nil }
-        self.init(host: host, act: act, failures: Int(clamping: failures), nextTry: nextTry)
+        self.init(host: host, entry: entry, failures: Int(clamping: failures), nextTry: nextTry)
     }
 
     package var fields: [Value] {
-        [.string("late"), .string(host), .id(act), .id(UInt64(failures)), .id(nextTry)]
+        [.string("late"), .string(host), .id(entry), .id(UInt64(failures)), .id(nextTry)]
     }
 
     package static let template = Template([.literal(.string("late"))] + Array(repeating: .any, count: 4))
 
     /// Finds the record, whatever its next try.
-    static func template(of host: String, _ act: UInt64) -> Template {
-        Template([.literal(.string("late")), .literal(.string(host)), .literal(.id(act)), .any, .any])
+    static func template(of host: String, _ entry: UInt64) -> Template {
+        Template([.literal(.string("late")), .literal(.string(host)), .literal(.id(entry)), .any, .any])
     }
 }
 
-/// The end of the sender's last work: `("settled", act, next try)` in `FederationSpaces.hosts`. While no act is newer and the time has not come, no
+/// The end of the sender's last work: `("settled", entry, next try)` in `FederationSpaces.hosts`. While no act is newer and the time has not come, no
 /// server needs to claim the work, and an idle cluster writes nothing.
 package struct SettledRecord: Hashable, Sendable {
     /// The id of the newest act that the sender knew.
-    package var act: UInt64
+    package var entry: UInt64
     /// When a silent server or a deletion is due, in milliseconds since 1970; 0 if nothing is.
     package var nextTry: UInt64
 
-    package init(act: UInt64, nextTry: UInt64) { (self.act, self.nextTry) = (act, nextTry) }
+    package init(entry: UInt64, nextTry: UInt64) { (self.entry, self.nextTry) = (entry, nextTry) }
 
     package init?(_ fields: [Value]) {
-        guard fields.count == 3, fields[0].text == "settled", let act = fields[1].id, let nextTry = fields[2].id else {
+        guard fields.count == 3, fields[0].text == "settled", let entry = fields[1].id, let nextTry = fields[2].id else {
             return nil
         }
-        self.init(act: act, nextTry: nextTry)
+        self.init(entry: entry, nextTry: nextTry)
     }
 
-    package var fields: [Value] { [.string("settled"), .id(act), .id(nextTry)] }
+    package var fields: [Value] { [.string("settled"), .id(entry), .id(nextTry)] }
 
     package static let template = Template([.literal(.string("settled")), .any, .any])
 }

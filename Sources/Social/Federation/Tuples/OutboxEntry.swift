@@ -42,7 +42,7 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     /// The user name of the person here.
     package var person: String
     /// Whether the transaction ran with the rights of a server. Users can write only tuples that begin with their own name, and only
-    /// `FederationLimits.actsPerHour` of these are sent.
+    /// `FederationLimits.entriesPerHour` of these are sent.
     package var isByServer: Bool
     package var action: Action
     /// The id of the post, tuple or account: see `Action`.
@@ -103,14 +103,14 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
         var written = fields.map { Transaction.Field.value($0) }
         if let object { written[2] = object }
         return .write(
-            space: FederationSpaces.out, .init(written), lease: .milliseconds(FederationLimits.actMilliseconds))
+            space: FederationSpaces.out, .init(written), lease: .milliseconds(FederationLimits.outboxMilliseconds))
     }
 }
 
 /// Decides which servers learn of an act. Its answers follow from the current followers, so nothing is stored for a server that does not answer.
 package protocol Recipients {
     /// The servers that must receive the act, by the hosts in the ids of their people.
-    func hosts(for act: OutboxEntry) -> Set<String>
+    func hosts(for entry: OutboxEntry) -> Set<String>
     /// Whether one server must receive the act. This is cheaper than `hosts(for:)`.
-    func isRecipient(_ host: String, of act: OutboxEntry) -> Bool
+    func isRecipient(_ host: String, of entry: OutboxEntry) -> Bool
 }

@@ -25,7 +25,7 @@ package struct Account: Equatable, Sendable, Identifiable {
     package var standing: Standing
     package var profile: Profile
     /// See `remote`.
-    @Boxed var elsewhere: Elsewhere?
+    @Boxed var remoteData: RemoteData?
 
     package init(
         id: TupleID, name: AccountName, role: Role = .user, standing: Standing = .active, profile: Profile = Profile()

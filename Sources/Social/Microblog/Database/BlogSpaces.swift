@@ -21,7 +21,7 @@ package enum BlogSpaces {
     /// `("restricted", topic)`, `("private", topic)`, `("poster", topic, name)`, `("reader", topic, name)`.
     package static let topics = "topics"
     /// `("sign-up", how)`, `("secret", bytes)`, `("set-up", name)`, and the tuples of `Site`, `ServedAddress`, `Backup`,
-    /// `BackupPlan`, `BackupProblem`, `FirstStep`, `SiteOrigin`, `UndoneDeed`, `Claim`, `PostponedPush`, `PushProblem`, `SharedCertificate`,
+    /// `BackupPlan`, `BackupProblem`, `FirstStep`, `SiteOrigin`, `UndoneAction`, `Claim`, `PostponedPush`, `PushProblem`, `SharedCertificate`,
     /// `OrderAttempts`, `ExpiringCertificate` and `PreviewChoice`.
     package static let settings = "settings"
     /// See `Invitation`.

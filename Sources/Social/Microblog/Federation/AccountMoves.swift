@@ -117,7 +117,7 @@ for: user, atLeast: .user, [.take(space: PersonalRecord.Kind.successor.space, .i
     func find(people names: [AccountName]) async {
         guard setting?.state == .on, let finder = memory.finder else { return }
         let unknown = Set(names.map(\.plain)).filter { name in
-            name.isRemote && person(name) == nil && !isBlocked(host: name.text) && hereName(of: name) == nil
+            name.isRemote && person(name) == nil && !isBlocked(host: name.text) && localName(of: name) == nil
         }.sorted().prefix(BlogLimits.follows)
         let end = ContinuousClock.now + Self.searchTime
         await withTaskGroup(of: Void.self) { group in
@@ -130,7 +130,7 @@ for: user, atLeast: .user, [.take(space: PersonalRecord.Kind.successor.space, .i
     }
 
     /// The user name of somebody here who has their full name in a file from elsewhere.
-    func hereName(of name: AccountName) -> AccountName? {
+    func localName(of name: AccountName) -> AccountName? {
         guard let host = name.host?.lowercased(), host == index.read(\.federation.site)?.host else { return nil }
         return AccountName(name.text.dropLast(host.count + 1))
     }
@@ -143,14 +143,14 @@ extension InboxService {
 
     /// Stores where somebody has moved. The servers then move the follows, some hundred at a time: see `moveFollows`.
     /// - Returns: false if the new account is gone.
-    func move(to successor: Successor, _ act: VerifiedActivity, _ transaction: inout BlogTransaction) async throws -> Bool {
-        var old = act.person
+    func move(to successor: Successor, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction) async throws -> Bool {
+        var old = activity.person
         let new: AccountName
         switch successor {
-        case .here(let name):
-            guard federation.isHere(name), let site = index.read(\.federation.site) else { return false }
+        case .local(let name):
+            guard federation.isLocalUser(name), let site = index.read(\.federation.site) else { return false }
             (new, old.successor) = (AccountName(name), site.person(name))
-        case .elsewhere(let person):
+        case .remote(let person):
             guard person.id != old.id, !federation.isBlocked(person) else { return false }
             (new, old.successor) = (AccountName(person.name), person.id)
             try await federation.steps(toRemember: person, in: &transaction, isLinked: federation.isLinked(person.name))
@@ -195,7 +195,7 @@ extension FederationMaintenance {
                 var transaction = BlogTransaction(federating: .nothing)
                 for known in [state.followers[old], state.requests.waiting[old]] {
                     // Thousands elsewhere may still follow somebody who has moved away. The first test is quick.
-                    for follower in (known ?? [:]).keys where !follower.isRemote && state.isFromHere(follower) {
+                    for follower in (known ?? [:]).keys where !follower.isRemote && state.isLocal(follower) {
                         guard transaction.steps.count < Self.stepsAtOnce else { return transaction }
                         state.addSteps(toMove: follower, from: old, to: new, &transaction)
                     }
@@ -238,7 +238,7 @@ extension BlogIndex.State {
     ) {
         let isShort = personal[name]?.followOptions[old]?.followOptions.mutedUntil != nil
         let isKnown = (kind == "mute" ? person(name)?.muted : person(name)?.blocked)?[new] != nil
-        guard isFromHere(name), !isKnown, !(isShort && kind == "mute") else { return }
+        guard isLocal(name), !isKnown, !(isShort && kind == "mute") else { return }
         let fact = kind == "mute" ? Fact.mute(by: name, new) : .block(by: name, new)
         transaction.add(.takeIfAny(space: fact.space, .init(fact.template)))
         let written = transaction.add(.write(fact.fields, to: fact.space))
@@ -271,9 +271,9 @@ extension BlogIndex.State {
         let follow = Fact.follow(by: follower, new)
         let written = transaction.add(.write(follow.fields, to: follow.space))
         if new.isRemote {
-            var act = OutboxEntry(.follow, by: follower.text, isByServer: true)
-            act.to = [new.text]
-            transaction.add(act.step(object: written.id))
+            var entry = OutboxEntry(.follow, by: follower.text, isByServer: true)
+            entry.to = [new.text]
+            transaction.add(entry.step(object: written.id))
         }
         guard let personal = personal[follower] else { return }
         if let options = personal.followOptions[old]?.followOptions {

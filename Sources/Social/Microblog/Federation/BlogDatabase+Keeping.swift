@@ -14,7 +14,7 @@ extension BlogDatabase {
     /// Keeps a post from elsewhere for a year, because somebody here answered or marked it. Does nothing for other posts.
     /// - withThread: whether to keep the posts above it, too. An answer would be hard to understand without them.
     func keep(_ post: TupleID, withThread: Bool = true) async {
-        let posts = index.read { $0.fromElsewhere(at: post.rawValue, andAbove: withThread ? Self.keptAbove : 0) }
+        let posts = index.read { $0.remotePosts(at: post.rawValue, andAbove: withThread ? Self.keptAbove : 0) }
         await renew(posts, for: FederationLimits.markedPostMilliseconds - FederationLimits.day)
     }
 
@@ -23,9 +23,9 @@ extension BlogDatabase {
         let posts = index.read { state in
             // One renewal a day is enough, because it lasts a day longer than a new post.
             state.isDiscussedToday(post)
-                ? [] : state.fromElsewhere(at: post, andAbove: Self.keptAbove).filter { !state.isMarkedHere($0.id) }
+                ? [] : state.remotePosts(at: post, andAbove: Self.keptAbove).filter { !state.isMarkedLocally($0.id) }
         }
-        var loose: [BlogIndex.State.PlaceElsewhere] = []
+        var loose: [BlogIndex.State.RemotePostTuple] = []
         for post in posts {
             let bookmark = Template([.literal(.string("bookmark")), .any, .literal(.id(post.id))])
             let found = await log.attempt(to: "keep a remote post") {
@@ -37,7 +37,7 @@ extension BlogDatabase {
         await renew(loose, for: FederationLimits.postMilliseconds + FederationLimits.day)
     }
 
-    private func renew(_ posts: [BlogIndex.State.PlaceElsewhere], for lease: UInt64) async {
+    private func renew(_ posts: [BlogIndex.State.RemotePostTuple], for lease: UInt64) async {
         guard !posts.isEmpty else { return }
         var tuples = posts.map { (id: TupleID($0.tuple), space: BlogSpaces.limited, lease: lease) }
         for post in posts {
@@ -76,17 +76,17 @@ extension BlogDatabase {
 
 extension BlogIndex.State {
     /// A post from elsewhere, and its tuple.
-    struct PlaceElsewhere: Sendable {
+    struct RemotePostTuple: Sendable {
         var id: UInt64
         var tuple: UInt64
     }
 
     /// A post and those above it, without posts by people here.
-    fileprivate func fromElsewhere(at post: UInt64, andAbove limit: Int) -> [PlaceElsewhere] {
+    fileprivate func remotePosts(at post: UInt64, andAbove limit: Int) -> [RemotePostTuple] {
         guard !federation.posts.isEmpty else { return [] }
         return ([post] + ancestors(of: post, upTo: limit)).compactMap { id in
             guard federation.posts[id] != nil else { return nil }
-            return limited[id].map { PlaceElsewhere(id: id, tuple: $0.tuple) }
+            return limited[id].map { RemotePostTuple(id: id, tuple: $0.tuple) }
         }
     }
 
@@ -104,7 +104,7 @@ extension BlogIndex.State {
     private static let lookedAtBelow = 200
 
     /// Whether somebody here liked or boosted a post from elsewhere, or wrote an answer anywhere below it. Then it stays for a year.
-    func isMarkedHere(_ post: UInt64) -> Bool {
+    func isMarkedLocally(_ post: UInt64) -> Bool {
         let isMarked = [MarkTable.Kind.favourite, .boost].contains { kind in
             marks.all(kind, on: post).contains { !people[Int($0.person)].name.isRemote }
         }

@@ -92,7 +92,7 @@ extension FederationService {
             if let post { return .post(TupleID(post)) }
             if let person { return .person(AccountName(person.name)) }
             // This looks at all people, so do it without holding the index's lock.
-            return index.read(\.federation.people).values.first { $0.account.pageElsewhere == url }
+            return index.read(\.federation.people).values.first { $0.account.remotePage == url }
                 .map { .person($0.account.name) }
         }
     }

@@ -6,7 +6,7 @@ extension FederationService: KnownState {
     package var ownAddress: SiteAddress? { index.read { $0.federation.site } }
     package func person(id: String) -> RemotePerson? { index.read { $0.federation.person(id: id) } }
     package func person(keyID: String) -> RemotePerson? { index.read { $0.federation.person(keyID: keyID) } }
-    package func isHere(_ name: String) -> Bool { index.read { $0.isActiveHere(AccountName(name)) } }
+    package func isLocalUser(_ name: String) -> Bool { index.read { $0.isActiveLocal(AccountName(name)) } }
 
     package func post(uri: String) -> KnownPost? {
         index.read { state in
@@ -39,7 +39,7 @@ extension FederationService: KnownState {
 
     package func hasAsked(_ name: String, toFollow other: String) -> Bool {
         // A server that has just started does not know all follows. `accept` asks the cluster.
-        guard index.isCurrent else { return isHere(name) }
+        guard index.isCurrent else { return isLocalUser(name) }
         let (name, other) = (AccountName(name), AccountName(other))
         return index.read { $0.hasAsked(name, toFollow: other) || $0.followers[other]?[name] != nil }
     }
@@ -49,7 +49,7 @@ extension FederationService: KnownState {
     }
 
     package func mayRead(_ post: UInt64, _ name: String) -> Bool {
-        index.read { $0.mayReadElsewhere(post, AccountName(name)) }
+        index.read { $0.remoteUserMayRead(post, AccountName(name)) }
     }
 
     package func aliases(of name: String) -> [String] {

@@ -11,7 +11,7 @@ extension FederationService {
     /// Stores a person, or replaces what is known of them. Their API id follows from the name.
     /// - post: an act about a post that mentions the person, who was unknown when it was written. The same transaction sends the post to them, too:
     ///   otherwise, they would never get it if this server died in between.
-    package func remember(_ person: RemotePerson, telling post: OutboxEntry? = nil) async throws {
+    package func remember(_ person: RemotePerson, resending post: OutboxEntry? = nil) async throws {
         for attempt in 0..<8 {
             var transaction = BlogTransaction(federating: .nothing)
             let known = try await self.steps(toRemember: person, in: &transaction, isLinked: isLinked(person.name))
@@ -21,9 +21,9 @@ extension FederationService {
                 _ = try await server.renew(known, in: FederationSpaces.people, lease: lease)
             }
             if let post, [.post, .edit].contains(post.action), setting?.state == .on {
-                var act = OutboxEntry(post.action, by: post.person, isByServer: true, object: post.object)
-                act.to = [person.name]
-                transaction.add(act.step())
+                var entry = OutboxEntry(post.action, by: post.person, isByServer: true, object: post.object)
+                entry.to = [person.name]
+                transaction.add(entry.step())
             }
             do {
                 try await database.commit(transaction)

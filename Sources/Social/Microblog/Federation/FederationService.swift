@@ -25,7 +25,7 @@ package struct FederationService: BlogService {
         }
         let isCopy = setting.isCopy(in: place.cluster)
         if setting.state == .off {
-            let end = clock.time(of: TupleID(id)) + FederationLimits.actMilliseconds
+            let end = clock.time(of: TupleID(id)) + FederationLimits.outboxMilliseconds
             return isCopy || clock.now >= end ? .off : .ending(site)
         }
         guard database.sendsRequests else { return .paused(.builtWithoutTLS) }

@@ -211,7 +211,7 @@ extension Microblog {
             // Somebody can be on several lists.
             var there = Set(there)
             for name in names {
-                guard let account = accounts.account(named: federation.hereName(of: name.plain) ?? name.plain) else {
+                guard let account = accounts.account(named: federation.localName(of: name.plain) ?? name.plain) else {
                     if name.isRemote {
                         leftOut.add("People on other servers who were not found", name.text)
                     } else {

@@ -11,8 +11,8 @@ package enum BlogChange: Sendable {
     case fact(Fact, id: TupleID)
     /// These posts got a preview of their link.
     case previewed([(post: TupleID, author: AccountName)])
-    /// A user has a new notification. Whether the user wants to see it is checked later: see `NotificationService.notices(toldBy:)`.
-    case told(AccountName, BlogIndex.Notification)
+    /// A user has a new notification. Whether the user wants to see it is checked later: see `NotificationService.notices(causedBy:)`.
+    case notified(AccountName, BlogIndex.Notification)
     /// A user reported something, or a moderator resolved a report.
     case reported
 }
@@ -25,7 +25,7 @@ final class BlogChanges: Sendable {
     /// The number of unread batches after which a listener is cut off.
     private static let unheard = 1_024
 
-    func tell(_ changes: [BlogChange]) {
+    func publish(_ changes: [BlogChange]) {
         guard !changes.isEmpty else { return }
         let listeners = listeners.withLock { Array($0.values) }
         for listener in listeners {

@@ -47,17 +47,17 @@ extension BlogIndex.State {
                 return news.count < BlogLimits.notifications
             }
             for post in news where !(limited[post]?.isBackfilled ?? false) {
-                tell(record.by, that: other, posted: post)
+                notify(record.by, that: other, posted: post)
             }
-            told?.removeAll { $0.notification.id < id }
+            notified?.removeAll { $0.notification.id < id }
         default: return
         }
     }
 
     /// Notifies the users who want to hear of this author's posts.
-    mutating func tellWatchers(of author: AccountName, posted post: UInt64) {
+    mutating func notifyWatchers(of author: AccountName, posted post: UInt64) {
         for (name, since) in followers.watchers[author] ?? [:] where since < post {
-            tell(name, that: author, posted: post)
+            notify(name, that: author, posted: post)
         }
     }
 
@@ -65,7 +65,7 @@ extension BlogIndex.State {
         for name in (followers.watchers[author] ?? [:]).keys { retract(name, post, only: .status) }
     }
 
-    private mutating func tell(_ name: AccountName, that author: AccountName, posted post: UInt64) {
-        tell(name, .init(id: post, kind: .status, from: author, post: post))
+    private mutating func notify(_ name: AccountName, that author: AccountName, posted post: UInt64) {
+        notify(name, .init(id: post, kind: .status, from: author, post: post))
     }
 }

@@ -29,7 +29,7 @@ extension BlogIndex.State {
         guard let account = accounts.change(account: stored, isPresent: isPresent) else { return }
         // Moderators also see the posts of users who block them.
         knownConversations.forget([account.name])
-        tellOfOpenReports(account)
+        notifyOfOpenReports(account)
     }
 
     private mutating func change(fact event: Event, isPresent: Bool) -> BlogChange? {
@@ -67,8 +67,8 @@ extension BlogIndex.State {
             openReports[id] = (name, reporter)
             // The reporter's account was deleted, so nothing may name them any more. That is no news.
             if former != nil { retractFromModerators(ofReport: id) }
-            tellModerators(ofReport: id, by: reporter)
-            if former != nil { told?.removeAll { $0.notification.id == id } }
+            notifyModerators(ofReport: id, by: reporter)
+            if former != nil { notified?.removeAll { $0.notification.id == id } }
         }
         return .reported
     }
@@ -90,6 +90,6 @@ extension BlogIndex.State {
         if event.kind == .expire, let person = RemotePerson(fields), hasPosts(by: AccountName(person.name)) {
             federation.miss(person)
         }
-        if event.space == FederationSpaces.people { decide(byTupleElsewhere: fields, id, isPresent: isPresent) }
+        if event.space == FederationSpaces.people { decide(byRemoteTuple: fields, id, isPresent: isPresent) }
     }
 }

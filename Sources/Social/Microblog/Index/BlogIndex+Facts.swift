@@ -60,7 +60,7 @@ extension BlogIndex.State {
         if !isPresent {
             retract(known ?? author, id)
         } else if let known {
-            tell(known, .init(id: id, kind: kind == .boost ? .boost : .favourite, from: name, post: post))
+            notify(known, .init(id: id, kind: kind == .boost ? .boost : .favourite, from: name, post: post))
         }
     }
 
@@ -82,9 +82,9 @@ extension BlogIndex.State {
     private mutating func change(edit id: UInt64, of post: UInt64, by name: AccountName, isPresent: Bool) {
         guard author(ofPost: post) == name else { return }
         if isPresent {
-            tellBoosters(of: post, by: name, edit: id)
-            tellQuoters(of: post, by: name, edit: id)
-            tellNamed(byEditsOf: post, by: name)
+            notifyBoosters(of: post, by: name, edit: id)
+            notifyQuoters(of: post, by: name, edit: id)
+            notifyNamed(byEditsOf: post, by: name)
         } else {
             for other in mentions(of: post) + boosters(of: post).map(\.name) { retract(other, id) }
             retractFromQuoters(of: post, edit: id)
@@ -147,7 +147,7 @@ extension BlogIndex.State {
         guard marks.contains(post) || quotes != nil else { return }
         for (kind, notification) in [(.favourite, .favourite), (.boost, .boost)] as [(MarkTable.Kind, Notice)] {
             for (person, id) in marks.all(kind, on: post) {
-                tell(author, .init(id: id, kind: notification, from: people[Int(person)].name, post: post))
+                notify(author, .init(id: id, kind: notification, from: people[Int(person)].name, post: post))
             }
         }
         let claims = claims(of: post)
@@ -158,8 +158,8 @@ extension BlogIndex.State {
             return true
         }
         edits(of: post).forEach(newestFirst: false) { edit in
-            tellBoosters(of: post, by: author, edit: edit)
-            tellQuoters(of: post, by: author, edit: edit)
+            notifyBoosters(of: post, by: author, edit: edit)
+            notifyQuoters(of: post, by: author, edit: edit)
             return true
         }
     }
@@ -179,7 +179,7 @@ extension BlogIndex.State {
         allAnswers.insert(post)
         if limited[post]?.isBackfilled ?? false { return }
         // The parent's author is notified even if the parent is deleted by now.
-        tell(author(ofPost: parent.post) ?? parent.author, .init(id: post, kind: .mention, from: name, post: post))
+        notify(author(ofPost: parent.post) ?? parent.author, .init(id: post, kind: .mention, from: name, post: post))
     }
 
     private mutating func disconnect(answer post: UInt64, from parent: (post: UInt64, author: AccountName)) {

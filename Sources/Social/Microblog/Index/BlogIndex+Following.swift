@@ -100,8 +100,8 @@ extension BlogIndex {
     /// Applies each batch under one lock, so that no reader sees a part of a transaction.
     private func apply(_ feed: any ChangeFeed) async throws(Failure) {
         while let batch = try await feed.next() {
-            if !batch.events.isEmpty { news.tell(apply(batch.events)) }
-            if batch.events.contains(where: { BlogSpaces.withPictures.contains($0.space) }) { tellReferences() }
+            if !batch.events.isEmpty { news.publish(apply(batch.events)) }
+            if batch.events.contains(where: { BlogSpaces.withPictures.contains($0.space) }) { reportReferences() }
             progress.reached(batch.position)
         }
     }

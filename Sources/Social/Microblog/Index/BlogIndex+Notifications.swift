@@ -5,17 +5,17 @@ import TupleSpace
 extension BlogIndex.State {
     /// Adds a notification, unless it is there already. Users are not notified of their own actions, except that their poll ended. They are not
     /// notified of anything older than their account either: the name may have belonged to somebody else.
-    mutating func tell(_ name: AccountName, _ notification: BlogIndex.Notification) {
+    mutating func notify(_ name: AccountName, _ notification: BlogIndex.Notification) {
         guard let account = accounts[name.key], account.name == name, account.id.rawValue < notification.id,
             notification.from != name || notification.kind == .poll
         else { return }
-        if tell(Int32(number(of: name)), item(notification)) { told?.append((name, notification)) }
+        if notify(Int32(number(of: name)), item(notification)) { notified?.append((name, notification)) }
     }
 
     /// Adds a notification of somebody who may have it.
     /// - Returns: whether it is the first one from its tuple. False if the list is full of newer notifications.
     @discardableResult
-    mutating func tell(_ person: Int32, _ item: NotificationList.Item) -> Bool {
+    mutating func notify(_ person: Int32, _ item: NotificationList.Item) -> Bool {
         guard !people[Int(person)].notifications.has(BlogLimits.notifications, newerThan: item.id),
             let isFirst = people[Int(person)].notifications.insert(item)
         else { return false }
@@ -52,15 +52,15 @@ extension BlogIndex.State {
     }
 
     /// Notifies the users who boosted a post that it was edited.
-    mutating func tellBoosters(of post: UInt64, by author: AccountName, edit: UInt64) {
+    mutating func notifyBoosters(of post: UInt64, by author: AccountName, edit: UInt64) {
         for (name, boost) in boosters(of: post) where boost < edit {
-            tell(name, .init(id: edit, kind: .update, from: author, post: post))
+            notify(name, .init(id: edit, kind: .update, from: author, post: post))
         }
     }
 
     /// If an edit was the first to name a user, the mention gets the id of the edit: the post itself may be old, and already read. The edit and
     /// the new text of the post are separate events, so both cause a call.
-    mutating func tellNamed(byEditsOf post: UInt64, by author: AccountName) {
+    mutating func notifyNamed(byEditsOf post: UInt64, by author: AccountName) {
         guard let claims = claims(of: post), claims.edited != nil else { return }
         let named = mentions(of: post)
         guard !named.isEmpty else { return }
@@ -74,8 +74,8 @@ extension BlogIndex.State {
             people[person].notifications.remove(at: old)
             let new = BlogIndex.Notification(id: edit, kind: .mention, from: author, post: post)
             _ = people[person].notifications.insert(item(new))
-            if let heard = told?.firstIndex(where: { $0.name == name && $0.notification.isMention(in: post) }) {
-                told?[heard].notification = new
+            if let heard = notified?.firstIndex(where: { $0.name == name && $0.notification.isMention(in: post) }) {
+                notified?[heard].notification = new
             }
         }
     }
@@ -108,9 +108,9 @@ extension BlogIndex.State {
         if isEdited { people[person].notifications.removeAll { $0.isMention(in: post) } }
     }
 
-    mutating func tellModerators(ofReport id: UInt64, by reporter: AccountName) {
+    mutating func notifyModerators(ofReport id: UInt64, by reporter: AccountName) {
         for account in accounts.values where account.isModerating {
-            tell(account.name, .init(id: id, kind: .report, from: reporter))
+            notify(account.name, .init(id: id, kind: .report, from: reporter))
         }
     }
 
@@ -119,10 +119,10 @@ extension BlogIndex.State {
     }
 
     /// Notifies a new moderator of the open reports. These are not reported as news.
-    mutating func tellOfOpenReports(_ account: Account) {
+    mutating func notifyOfOpenReports(_ account: Account) {
         guard account.isModerating else { return }
-        for (id, report) in openReports { tell(account.name, .init(id: id, kind: .report, from: report.reporter)) }
-        told?.removeAll { $0.name == account.name }
+        for (id, report) in openReports { notify(account.name, .init(id: id, kind: .report, from: report.reporter)) }
+        notified?.removeAll { $0.name == account.name }
     }
 
     // MARK: - Reading
@@ -142,13 +142,13 @@ extension BlogIndex.State {
         below: UInt64 = .max
     ) -> some BidirectionalCollection<BlogIndex.Notification> {
         let person = person(name) ?? BlogIndex.Person(name: name)
-        let isTold = isTold(to: person, selection)
+        let isNotified = isNotified(to: person, selection)
         let first = above < .max ? person.notifications.place(of: above + 1) : person.notifications.count
         let range = first..<max(first, person.notifications.place(of: below))
-        return person.notifications[range].lazy.map(notification).filter(isTold)
+        return person.notifications[range].lazy.map(notification).filter(isNotified)
     }
 
-    private func isTold(
+    private func isNotified(
         to person: BlogIndex.Person, _ selection: BlogIndex.NotificationSelection
     ) -> (BlogIndex.Notification) -> Bool {
         let isSeen = isSeen(by: person.name)

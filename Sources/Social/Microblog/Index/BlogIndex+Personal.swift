@@ -137,9 +137,9 @@ extension BlogIndex.State {
         guard !followOptions.isEmpty || !listedAlone.isEmpty else { return nil }
         return { id in
             let boost = boosts[id]
-            guard let teller = teller(of: id), teller != name else { return true }
-            if listedAlone.contains(teller) { return false }
-            guard let followOptions = followOptions[teller]?.followOptions else { return true }
+            guard let publisher = publisher(of: id), publisher != name else { return true }
+            if listedAlone.contains(publisher) { return false }
+            guard let followOptions = followOptions[publisher]?.followOptions else { return true }
             if boost != nil, followOptions.hidesBoosts { return false }
             return followOptions.languages.isEmpty
                 || followOptions.wants(language: details(of: boost?.post ?? id)?.language)
@@ -155,8 +155,8 @@ extension BlogIndex.State {
     }
 
     /// Whether a new post or boost belongs on the user's list.
-    func isOnList(_ id: UInt64, by teller: AccountName, list: UInt64, of name: AccountName) -> Bool {
-        guard let person = person(name), personal[name]?.members[list]?[teller] != nil, isOnList(teller, of: person)
+    func isOnList(_ id: UInt64, by publisher: AccountName, list: UInt64, of name: AccountName) -> Bool {
+        guard let person = person(name), personal[name]?.members[list]?[publisher] != nil, isOnList(publisher, of: person)
         else { return false }
         return isListed(on: list, of: name)?(id) ?? false
     }

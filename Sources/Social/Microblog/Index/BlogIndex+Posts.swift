@@ -8,8 +8,8 @@ extension BlogIndex.State {
         let id = post?.id ?? event.tuple.id
         let key = id.rawValue
         // A post that gets a warning moves from `posts` to `limited`. Its new tuple may be written before the old one is taken.
-        let isElsewhere = limited[key].map { $0.tuple != event.tuple.id.rawValue } ?? false
-        guard !isElsewhere || isPresent && event.space == BlogSpaces.limited else { return nil }
+        let hasOtherTuple = limited[key].map { $0.tuple != event.tuple.id.rawValue } ?? false
+        guard !hasOtherTuple || isPresent && event.space == BlogSpaces.limited else { return nil }
         let former = author(ofPost: key)
         let new = isPresent ? post : nil
         // A post that was fetched from elsewhere, and then sent to this site, is news like any other.
@@ -17,23 +17,23 @@ extension BlogIndex.State {
             new?.limited?.remote != nil && new?.isBackfilled == false && limited[key]?.isBackfilled ?? false
         let stays = new != nil && new?.user == former && !isDelivered
         let readers = new == nil && former != nil ? self.readers(of: key) : nil
-        let toldBefore = mentions(of: key)
+        let notifiedBefore = mentions(of: key)
         if let former, !stays { disconnect(key, of: former) }
         remove(post: key)
         guard let new else { return former.map { .removed(id, by: $0, readers: readers) } }
         add(new)
         if stays {
             // The author of the answered post stays notified, even if the new text does not name them.
-            if let parent = parent(of: key), !new.isBackfilled, toldBefore.contains(parent.author) {
-                tell(parent.author, .init(id: key, kind: .mention, from: new.user, post: key))
+            if let parent = parent(of: key), !new.isBackfilled, notifiedBefore.contains(parent.author) {
+                notify(parent.author, .init(id: key, kind: .mention, from: new.user, post: key))
             }
         } else {
             connect(key, of: new.user)
         }
-        tellNamed(byEditsOf: key, by: new.user)
+        notifyNamed(byEditsOf: key, by: new.user)
         // Nobody is notified again because a post was edited, moved or restored.
-        told?.removeAll { name, notification in
-            notification.post == key && (toldBefore.contains(name) || stays && notification.kind == .status)
+        notified?.removeAll { name, notification in
+            notification.post == key && (notifiedBefore.contains(name) || stays && notification.kind == .status)
                 || !stays && !new.isNew
         }
         // Imported posts are not news.
@@ -74,10 +74,10 @@ extension BlogIndex.State {
         }
         for key in mentioned where !post.isBackfilled {
             guard let account = accounts[key], account.name != post.user else { continue }
-            tell(account.name, .init(id: id, kind: .mention, from: post.user, post: id))
+            notify(account.name, .init(id: id, kind: .mention, from: post.user, post: id))
             marks.set(.mention, id, by: Int32(number(of: account.name)), on: id, isPresent: true)
         }
-        if !post.isBackfilled { tellWatchers(of: post.user, posted: id) }
+        if !post.isBackfilled { notifyWatchers(of: post.user, posted: id) }
     }
 
     /// A post notifies at most this many of the people whom it names.
@@ -98,7 +98,7 @@ extension BlogIndex.State {
             picture(image.id.rawValue, in: id, by: post.user, isPresent: true)
         }
         polls.schedule(end: new.isBackfilled ? nil : new.details.poll?.end, of: id, isPresent: true)
-        if new.visibility == .direct { list(direct: id, for: new.audienceHere + [post.user], isPresent: true) }
+        if new.visibility == .direct { list(direct: id, for: new.localAudience + [post.user], isPresent: true) }
     }
 
     private mutating func remove(post id: UInt64) {

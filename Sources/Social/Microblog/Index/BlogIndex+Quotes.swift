@@ -95,7 +95,7 @@ extension BlogIndex.State {
     mutating func connect(quote post: UInt64, by name: AccountName, to quoted: UInt64) {
         quotes[quoted, default: IDList()].insert(post)
         if let author = author(ofPost: quoted), !(limited[post]?.isBackfilled ?? false) {
-            tell(author, .init(id: post, kind: .quote, from: name, post: post))
+            notify(author, .init(id: post, kind: .quote, from: name, post: post))
         }
     }
 
@@ -116,9 +116,9 @@ extension BlogIndex.State {
     }
 
     /// Notifies the users who quoted a post that it was edited.
-    mutating func tellQuoters(of post: UInt64, by author: AccountName, edit: UInt64) {
+    mutating func notifyQuoters(of post: UInt64, by author: AccountName, edit: UInt64) {
         for quote in quotes(of: post, before: edit) {
-            tell(quote.author, .init(id: edit, kind: .quotedUpdate, from: author, post: quote.id))
+            notify(quote.author, .init(id: edit, kind: .quotedUpdate, from: author, post: quote.id))
         }
     }
 

@@ -53,7 +53,7 @@ extension BlogIndex.State {
     func isPresent(_ id: UInt64) -> Bool { posts[boosts[id]?.post ?? id] != nil }
 
     /// The author of a post, or the person who made this boost.
-    func teller(of id: UInt64) -> AccountName? {
+    func publisher(of id: UInt64) -> AccountName? {
         boosts[id].map { people[Int($0.by)].name } ?? author(ofPost: id)
     }
 
@@ -74,7 +74,7 @@ extension BlogIndex.State {
 
     /// Those of these posts that a user may report as posts of this person. Earlier releases wrote reports with any ids.
     func reportable(_ ids: [TupleID], of name: AccountName, by reporter: AccountName) -> [TupleID] {
-        ids.filter { mayReport($0.rawValue, reporter) && teller(of: $0.rawValue) == name }
+        ids.filter { mayReport($0.rawValue, reporter) && publisher(of: $0.rawValue) == name }
     }
 
     /// The same test for posts from the tuplespace. If the index no longer has a limited post, it was just deleted, and nobody may read it.
@@ -92,7 +92,7 @@ extension BlogIndex.State {
         guard let limited = limited[post], isVisible(limited.topic, to: readerContext.reader) else { return false }
         guard limited.visibility.isClosed else {
             return readerContext.reader != nil || readerContext.isEverybody || federation.posts[post] == nil
-                || isInThreadHere(post)
+                || isInLocalThread(post)
         }
         guard let reader = readerContext.reader else { return false }
         if limited.audience.contains(reader) { return true }
@@ -101,13 +101,13 @@ extension BlogIndex.State {
     }
 
     /// The number of posts from elsewhere, each an answer to the next, above which somebody here is sought.
-    private static let longestWalkElsewhere = 50
+    private static let longestRemoteWalk = 50
 
     /// Whether a post from elsewhere is below one by somebody here. Visitors who are not signed in see no others: this site does not publish what
     /// people on other servers say to each other.
-    private func isInThreadHere(_ post: UInt64) -> Bool {
+    private func isInLocalThread(_ post: UInt64) -> Bool {
         var place = post
-        for _ in 0..<Self.longestWalkElsewhere {
+        for _ in 0..<Self.longestRemoteWalk {
             guard let parent = parent(of: place) else { return false }
             if !parent.author.isRemote { return true }
             guard parent.post < place else { return false }

@@ -38,10 +38,10 @@ extension BlogIndex.State {
             // Below the end of a full list there may be more of its kind.
             if post == limit || boost == limit { return nil }
             let isPost = boost == boosted.count || post < written.count && written[post].id > boosted[boost].id
-            let (id, teller) =
+            let (id, publisher) =
                 isPost ? (written[post].id, written[post].value.author) : (boosted[boost].id, boosted[boost].value.by)
             if isPost { post += 1 } else { boost += 1 }
-            let name = people[Int(teller)].name
+            let name = people[Int(publisher)].name
             guard name == person.name || person.following[name] != nil, isShown(id) else { continue }
             if found.ids.last != id { found.ids.append(id) }
             if found.ids.count == page.limit { return found }
@@ -85,9 +85,9 @@ extension BlogIndex.State {
     private func isRepeated(_ id: UInt64, for person: BlogIndex.Person, _ tests: HomeTests) -> Bool {
         guard let boost = boosts[id], let reader = numbers[person.name] else { return false }
         let post = boost.post
-        func cameBefore(_ other: UInt64, by teller: Int32) -> Bool {
+        func cameBefore(_ other: UInt64, by publisher: Int32) -> Bool {
             other < id && clock.time(of: TupleID(id)) < clock.time(of: TupleID(other)) + Self.rememberedPost
-                && (teller == reader || person.following[people[Int(teller)].name] != nil)
+                && (publisher == reader || person.following[people[Int(publisher)].name] != nil)
                 && isMeant(other, for: person, tests)
         }
         if let author = posts[post]?.author, cameBefore(post, by: author) { return true }
@@ -95,8 +95,8 @@ extension BlogIndex.State {
         if marks.count(.boost, on: post) <= person.followed.count {
             return marks.all(.boost, on: post).contains { cameBefore($0.id, by: $0.person) }
         }
-        return ([reader] + person.followed).contains { teller in
-            marks.id(of: .boost, by: teller, on: post).map { cameBefore($0, by: teller) } ?? false
+        return ([reader] + person.followed).contains { publisher in
+            marks.id(of: .boost, by: publisher, on: post).map { cameBefore($0, by: publisher) } ?? false
         }
     }
 

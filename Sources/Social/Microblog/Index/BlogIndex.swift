@@ -48,9 +48,9 @@ package final class BlogIndex: Sendable {
         var polls = PollTable()
         let knownConversations = KnownConversations()
         /// Tuples of scheduled posts, by the time of the post.
-        var laterPosts = Agenda()
+        var scheduledPosts = Agenda()
         /// The notifications that the current event causes; nil while the index is being built.
-        var told: [(name: AccountName, notification: Notification)]?
+        var notified: [(name: AccountName, notification: Notification)]?
     }
 
     /// A user who has an account, wrote a post, or is named in a tuple.
@@ -160,7 +160,7 @@ package final class BlogIndex: Sendable {
     }
 
     /// Tells the blob store which blobs are needed now. The lock keeps the changes in order.
-    func tellReferences() {
+    func reportReferences() {
         referring.withLock { _ in
             for change in state.withLock({ $0.media.takeChanges() }) { blobs.refer(change) }
         }
@@ -171,11 +171,11 @@ package final class BlogIndex: Sendable {
         state.withLock { state in
             var changes: [BlogChange] = []
             for event in events {
-                state.told = []
+                state.notified = []
                 if let change = state.apply(event) { changes.append(change) }
-                for (name, notification) in state.told ?? [] { changes.append(.told(name, notification)) }
+                for (name, notification) in state.notified ?? [] { changes.append(.notified(name, notification)) }
             }
-            state.told = nil
+            state.notified = nil
             self.changes.add(1, ordering: .releasing)
             return changes
         }
@@ -183,14 +183,14 @@ package final class BlogIndex: Sendable {
 
     /// Makes a change that comes from the passing of time, and not from an event.
     func change(_ body: (inout State) -> Void) {
-        news.tell(
+        news.publish(
             state.withLock { state in
-                state.told = []
+                state.notified = []
                 body(&state)
                 // This runs every second, and nearly always changes nothing.
-                if state.told?.isEmpty == false { changes.add(1, ordering: .releasing) }
-                defer { state.told = nil }
-                return (state.told ?? []).map { .told($0.name, $0.notification) }
+                if state.notified?.isEmpty == false { changes.add(1, ordering: .releasing) }
+                defer { state.notified = nil }
+                return (state.notified ?? []).map { .notified($0.name, $0.notification) }
             })
     }
 }

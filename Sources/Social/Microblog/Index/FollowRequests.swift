@@ -153,7 +153,7 @@ extension BlogIndex.State {
         }
         if let former { retract(other, former, only: .follow) }
         if let now {
-            tell(other, .init(id: now, kind: .follow, from: name, post: nil), isNews: isNews && former == nil)
+            notify(other, .init(id: now, kind: .follow, from: name, post: nil), isNews: isNews && former == nil)
         }
     }
 
@@ -167,12 +167,12 @@ extension BlogIndex.State {
         if requests.asked[name]?.isEmpty ?? false { requests.asked[name] = nil }
         if let former { retract(other, former, only: .followRequest) }
         guard let now else { return }
-        tell(other, .init(id: now, kind: .followRequest, from: name, post: nil), isNews: isNews && former == nil)
+        notify(other, .init(id: now, kind: .followRequest, from: name, post: nil), isNews: isNews && former == nil)
     }
 
-    private mutating func tell(_ name: AccountName, _ notification: BlogIndex.Notification, isNews: Bool) {
-        tell(name, notification)
-        if !isNews { told?.removeAll { $0.name == name && $0.notification == notification } }
+    private mutating func notify(_ name: AccountName, _ notification: BlogIndex.Notification, isNews: Bool) {
+        notify(name, notification)
+        if !isNews { notified?.removeAll { $0.name == name && $0.notification == notification } }
     }
 
     // MARK: - What decides
@@ -201,7 +201,7 @@ extension BlogIndex.State {
     }
 
     /// Applies a tuple about people elsewhere: they have accepted a follow, or have moved.
-    mutating func decide(byTupleElsewhere fields: [Value], _ id: UInt64, isPresent: Bool) {
+    mutating func decide(byRemoteTuple fields: [Value], _ id: UInt64, isPresent: Bool) {
         if let follow = RemoteFollow(fields) {
             let pair = FollowRequests.Pair(AccountName(follow.follower), AccountName(follow.followed))
             guard pair.followed.isRemote else { return }
@@ -263,7 +263,7 @@ extension BlogIndex.State {
         let old = name.isRemote ? federation.account(of: name)?.remote?.id : site.person(name.text)
         guard let old else { return nil }
         if case .person(let here)? = site.target(of: id) {
-            return isActiveHere(AccountName(here)) && aliases(of: AccountName(here)).contains { $0.account == old }
+            return isActiveLocal(AccountName(here)) && aliases(of: AccountName(here)).contains { $0.account == old }
                 ? AccountName(here) : nil
         }
         guard let person = federation.person(id: id), person.aliases.contains(old) else { return nil }

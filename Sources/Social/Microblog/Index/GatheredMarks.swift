@@ -11,7 +11,7 @@ struct GatheredMarks {
         /// The number of the person who marked the post.
         var by: Int32
         /// The number of the person to notify; nil if there is none.
-        var told: Int32?
+        var notified: Int32?
         var isBoost: Bool
     }
 
@@ -36,11 +36,11 @@ struct GatheredMarks {
                 state.people[Int(mark.by)].favourites.insert(mark.id)
             }
         }
-        sort(among: state.people.count) { $0.told }
+        sort(among: state.people.count) { $0.notified }
         for mark in sorted {
-            guard let told = mark.told else { continue }
-            state.tell(
-                told,
+            guard let notified = mark.notified else { continue }
+            state.notify(
+                notified,
                 .init(
                     id: mark.id, kind: mark.isBoost ? .boost : .favourite, from: mark.by, post: mark.post, pollEnd: nil)
             )

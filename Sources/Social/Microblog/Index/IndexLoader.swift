@@ -116,9 +116,9 @@ struct IndexLoader {
         let person = person(name)
         state.facts.add(kind, id, on: post, by: person, author: author)
         state.marks.set(kind, id, by: person, on: post, isPresent: true)
-        var told = state.posts.seek(post)?.author
-        if let reader = told, !isTold(reader, of: id, by: person) { told = nil }
-        gathered.add(.init(id: id, post: post, by: person, told: told, isBoost: kind == .boost))
+        var notified = state.posts.seek(post)?.author
+        if let reader = notified, !isNotified(reader, of: id, by: person) { notified = nil }
+        gathered.add(.init(id: id, post: post, by: person, notified: notified, isBoost: kind == .boost))
         if gathered.isFull { gathered.move(to: &state) }
         return true
     }
@@ -137,7 +137,7 @@ struct IndexLoader {
     }
 
     /// Whether a person is notified of what another one did.
-    private mutating func isTold(_ reader: Int32, of id: UInt64, by person: Int32) -> Bool {
+    private mutating func isNotified(_ reader: Int32, of id: UInt64, by person: Int32) -> Bool {
         reader != person && account(of: reader) < id
     }
 
@@ -156,8 +156,8 @@ struct IndexLoader {
         state.marks.set(answer: post, to: parent, isPresent: true)
         state.allAnswers.insert(post)
         let reader = state.posts[parent]?.author ?? author
-        if isTold(reader, of: post, by: person) {
-            state.tell(reader, .init(id: post, kind: .mention, from: person, post: post, pollEnd: nil))
+        if isNotified(reader, of: post, by: person) {
+            state.notify(reader, .init(id: post, kind: .mention, from: person, post: post, pollEnd: nil))
         }
         return true
     }

@@ -44,7 +44,7 @@ struct SharedValues<Value: Hashable & Sendable>: Sendable {
 extension PostDetails {
     /// Whether many posts have the same details. Only ASCII counts, because Swift takes some different texts for equal.
     var areCommon: Bool {
-        images.allSatisfy { $0 == .elsewhere } && poll == nil && warning.isEmpty
+        images.allSatisfy { $0 == .placeholder } && poll == nil && warning.isEmpty
             && [language, application].allSatisfy { $0?.utf8.allSatisfy { $0 < 0x80 } ?? true }
     }
 }
@@ -53,12 +53,12 @@ extension PostDetails {
     /// The details without the addresses and descriptions of pictures. The index does not need them for posts from elsewhere, of which there are many.
     var outline: PostDetails {
         var outline = self
-        outline.images = images.isEmpty ? [] : [.elsewhere]
+        outline.images = images.isEmpty ? [] : [.placeholder]
         return outline
     }
 }
 
 extension AttachedPicture {
     /// Stands for all pictures of a post from elsewhere.
-    fileprivate static let elsewhere = AttachedPicture(id: TupleID(0), description: "", width: 0, height: 0)
+    fileprivate static let placeholder = AttachedPicture(id: TupleID(0), description: "", width: 0, height: 0)
 }

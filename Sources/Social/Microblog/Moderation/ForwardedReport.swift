@@ -36,7 +36,7 @@ package struct ForwardedReport: Equatable, Sendable {
 
 extension ModerationService {
     /// The server whose moderators can be told of a report about this person; nil for people here.
-    package func serverToTell(about name: AccountName) -> String? {
+    package func instanceToNotify(about name: AccountName) -> String? {
         index.read { state in
             guard state.federation.isOn, let person = state.federation.account(named: name)?.remote,
                 !state.federation.isBlocked(person)
@@ -49,16 +49,16 @@ extension ModerationService {
     func addSteps(
         toForward posts: [TupleID], by name: AccountName, _ comment: String, _ transaction: inout BlogTransaction
     ) async throws(Failure) {
-        guard serverToTell(about: name) != nil,
+        guard instanceToNotify(about: name) != nil,
             let person = index.read({ $0.federation.account(named: name)?.remote })
         else { return }
-        let addresses = try await database.addresses(ofPostsElsewhere: posts)
+        let addresses = try await database.addresses(ofRemotePosts: posts)
         let report = ForwardedReport(about: person.id, addresses, comment: comment)
-        var act = OutboxEntry(.report, by: "", isByServer: true)
-        act.to = [name.text]
+        var entry = OutboxEntry(.report, by: "", isByServer: true)
+        entry.to = [name.text]
         let written = transaction.add(
-            .write(report.fields, to: BlogSpaces.reports, lease: .milliseconds(FederationLimits.actMilliseconds)))
-        transaction.add(act.step(object: written.id))
+            .write(report.fields, to: BlogSpaces.reports, lease: .milliseconds(FederationLimits.outboxMilliseconds)))
+        transaction.add(entry.step(object: written.id))
     }
 
     /// The content of an `OutboxEntry` with the action `report`.
@@ -89,8 +89,8 @@ extension InboxService {
         let (isIgnored, known) = index.read { state in
             let others = state.openReports.values.count { $0.reporter.reportingServer != nil }
             return (
-                state.federation.refusesReports(from: sender) || others >= BlogLimits.reportsFromElsewhere,
-                people.filter(state.isFromHere)
+                state.federation.refusesReports(from: sender) || others >= BlogLimits.remoteReports,
+                people.filter(state.isLocal)
             )
         }
         guard !isIgnored else { return false }
@@ -128,7 +128,7 @@ extension BlogIndex.State {
         guard posts[post] != nil, let author = author(ofPost: post) else { return false }
         if isForAll(post) { return true }
         // Some posts never leave this site, whoever they mention. Another server could only guess their ids.
-        guard mayBeElsewhere(post), let limited = limited[post] else { return false }
+        guard mayBeFederated(post), let limited = limited[post] else { return false }
         func isPresent(_ name: AccountName) -> Bool { federation.account(named: name)?.remote?.host == host }
         return limited.audience.contains(where: isPresent)
             || limited.visibility == .private && (federation.followers[author] ?? [:]).keys.contains(where: isPresent)

@@ -4,7 +4,7 @@ import TupleSpace
 /// Copies of reported posts. They stay until moderators have resolved the report, whoever deletes the posts, blocks somebody or leaves. Nobody but
 /// the moderators who handle the report can see them.
 extension ModerationService {
-    /// Copies posts for a new report, except those that the reporter has reported before. If the report is never made, `tidyReports` lets them go.
+    /// Copies posts for a new report, except those that the reporter has reported before. If the report is never made, `pruneReports` lets them go.
     func copy(_ ids: [TupleID], about name: AccountName, by reporter: AccountName) async throws {
         let ids = index.read { $0.reportable(ids, of: name, by: reporter) }
         guard !ids.isEmpty else { return }
@@ -103,11 +103,11 @@ BlogTransaction(
     }
 
     /// Brings copies and reports together until the task is cancelled, because any server may crash between the two.
-    func tidyReports(every pause: Duration = .seconds(3_600)) async {
+    func pruneReports(every pause: Duration = .seconds(3_600)) async {
         while !Task.isCancelled {
             var isDone = false
             if index.isComplete {
-                isDone = await log.attempt(to: "prune the copies of reported posts") { try await tidyReports(at: clock.now) } != nil
+                isDone = await log.attempt(to: "prune the copies of reported posts") { try await pruneReports(at: clock.now) } != nil
             }
             // A copy that no report needs only takes room, so once an hour is enough. A server that has just started tries again soon, because it may
             // still wait for its index or for a leader.
@@ -117,7 +117,7 @@ BlogTransaction(
 
     /// Writes nothing if copies and reports belong together.
     /// - now: milliseconds since 1970.
-    func tidyReports(at now: UInt64) async throws {
+    func pruneReports(at now: UInt64) async throws {
         let copies = Dictionary(grouping: try await copies(ReportedPost.template()), by: \.reporter)
         let reports = Dictionary(grouping: try await reports(), by: \.reporter)
         // An earlier release does not copy posts.

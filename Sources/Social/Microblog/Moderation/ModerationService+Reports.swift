@@ -88,7 +88,7 @@ extension ModerationService {
     /// - Throws: `notFound` if the user may not read the post.
     package func author(ofReported id: TupleID, by user: SignedInUser) throws -> Account {
         let author = index.read { state -> Account? in
-            state.mayReport(id.rawValue, user.name) ? state.teller(of: id.rawValue).map(state.author) : nil
+            state.mayReport(id.rawValue, user.name) ? state.publisher(of: id.rawValue).map(state.author) : nil
         }
         guard let author else { throw BlogError.noPost }
         return author

@@ -6,8 +6,8 @@ extension NotificationService {
     package func hasMoved(_ id: TupleID) -> Bool { index.read { $0.posts[id.rawValue] != nil } }
 
     /// The notifications that a change causes, each with its user. Muted and blocked people cause none, nor do posts that the user may not read.
-    package func notices(toldBy change: BlogChange) async -> [(user: AccountName, notice: ShownNotification)] {
-        guard case .told(let name, let notification) = change else { return [] }
+    package func notices(causedBy change: BlogChange) async -> [(user: AccountName, notice: ShownNotification)] {
+        guard case .notified(let name, let notification) = change else { return [] }
         // If the user was mentioned by an edit, the notification has the edit's id.
         let mention = notification.kind == .mention ? notification.post : nil
         let id = mention.flatMap { post in index.read { $0.mention(of: name, in: post) } } ?? notification.id

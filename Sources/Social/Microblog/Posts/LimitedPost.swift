@@ -17,7 +17,7 @@ struct LimitedPost: Hashable, Sendable {
     var remote: RemoteOrigin?
 
     /// The audience without people elsewhere. They may not exist, so the index must not keep anything about them.
-    var audienceHere: [AccountName] { audience.filter { !$0.isRemote } }
+    var localAudience: [AccountName] { audience.filter { !$0.isRemote } }
 
     /// The value of the id field if the post has the id of its tuple.
     static let ownID = Value.int(0)

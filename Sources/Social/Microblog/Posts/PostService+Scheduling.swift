@@ -79,7 +79,7 @@ extension PostService {
     /// - own: the cluster's time, as far as this server knows it; nil if it does not.
     /// - Returns: how long to wait before the next call: a second, or longer if only the leader's time is behind. Asking for that time costs a write.
     func postScheduled(atOwnTime own: UInt64?) async -> Duration {
-        guard let own, let first = index.read({ $0.laterPosts.due(at: own, limit: 1) }).first,
+        guard let own, let first = index.read({ $0.scheduledPosts.due(at: own, limit: 1) }).first,
             let now = await log.attempt(to: "read the leader's time", { try await database.clusterTime() })
         else { return .seconds(1) }
         guard first.time <= now else { return .milliseconds(min(first.time - now, 30_000)) }
@@ -88,10 +88,10 @@ extension PostService {
     }
 
     func postScheduled(upTo now: UInt64) async {
-        for (id, time) in index.read({ $0.laterPosts.due(at: now, limit: 100) }) {
+        for (id, time) in index.read({ $0.scheduledPosts.due(at: now, limit: 100) }) {
             guard await !post(scheduled: TupleID(id), at: now) else { continue }
             // Do not try again. The post stays in its author's list.
-            index.change { $0.laterPosts.remove(id, at: time) }
+            index.change { $0.scheduledPosts.remove(id, at: time) }
         }
     }
 

@@ -93,11 +93,11 @@ extension ScheduledPost: ChangeableRecord {
 extension BlogIndex.State {
     mutating func schedule(_ later: ScheduledPost, isPresent: Bool) {
         let id = later.id.rawValue
-        guard isPresent else { return laterPosts.remove(id, at: later.time) }
+        guard isPresent else { return scheduledPosts.remove(id, at: later.time) }
         guard !later.isHeld else { return }
         // Any program may write any number of such records.
         let count = person(later.by)?.records[.scheduled]?.count ?? 0
-        if count <= BlogLimits.scheduledPosts { laterPosts.add(id, at: later.time) }
+        if count <= BlogLimits.scheduledPosts { scheduledPosts.add(id, at: later.time) }
     }
 
     func scheduled(_ id: UInt64) -> ScheduledPost? {

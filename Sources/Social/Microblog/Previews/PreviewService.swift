@@ -104,18 +104,18 @@ package struct PreviewService: BlogService {
     // MARK: - Deleting previews
 
     /// Deletes previews that no post shows, until the task is cancelled.
-    func tidy() async {
+    func prune() async {
         while !Task.isCancelled {
             // An incomplete index does not know all posts.
             var isDone = false
-            if index.isCurrent { isDone = await log.attempt(to: "prune link previews") { try await tidy(at: clock.now) } != nil }
+            if index.isCurrent { isDone = await log.attempt(to: "prune link previews") { try await prune(at: clock.now) } != nil }
             // Such a preview only takes room, so once an hour is enough. A server that has just started may still wait for its index or for a leader.
             await Task.pause(for: isDone ? .seconds(3_600) : .seconds(5))
         }
     }
 
     /// - now: milliseconds since 1970.
-    func tidy(at now: UInt64) async throws {
+    func prune(at now: UInt64) async throws {
         let (previews, isOn) = index.read { ($0.previews, $0.makesPreviews) }
         guard isOn else {
             if !previews.cards.isEmpty { try await database.takeAll(PreviewCard.all, BlogSpaces.media) }

@@ -92,7 +92,7 @@ extension RelationshipService {
 
     /// Whether a new post or boost belongs on a list. Streams ask this.
     /// - by: the author of the post, or the person who boosted it.
-    package func isOnList(_ id: TupleID, by teller: AccountName, list: TupleID, of name: AccountName) -> Bool {
-        index.read { $0.isOnList(id.rawValue, by: teller, list: list.rawValue, of: name) }
+    package func isOnList(_ id: TupleID, by publisher: AccountName, list: TupleID, of name: AccountName) -> Bool {
+        index.read { $0.isOnList(id.rawValue, by: publisher, list: list.rawValue, of: name) }
     }
 }

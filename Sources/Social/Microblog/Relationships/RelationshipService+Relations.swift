@@ -59,14 +59,14 @@ as: user,
             return steps(to: followOptions, about: name, by: user.name)
         }
         if index.read({ $0.federation.setting != nil }), name.isRemote {
-            return try await follow(elsewhere: name, settings ?? [], as: user)
+            return try await follow(remote: name, settings ?? [], as: user)
         }
         try await database.set(.follow(by: user.name, name), true, as: user, with: settings ?? [])
     }
 
     /// Asks somebody elsewhere. The server writes this for the user: an imported list may have more people than the acts that users may write.
     private func follow(
-        elsewhere name: AccountName, _ settings: [Transaction.Step], as user: SignedInUser
+        remote name: AccountName, _ settings: [Transaction.Step], as user: SignedInUser
     ) async throws {
         let (person, isOn) = index.read { ($0.federation.account(of: name)?.remote, $0.federation.isOn) }
         guard isOn else {

@@ -104,20 +104,20 @@ package struct RestoreService: BlogService {
                 }
                 try await reopenSessions(of: later, beside: now, restoredAt: restored.time)
                 let renewed = try await passwordsSince(restored.time)
-                let deeds = index.read { $0.undone(since: later, now, tokens, clock) }.filter { deed in
-                    deed.kind != .password || !renewed.contains(deed.name.key)
+                let actions = index.read { $0.undone(since: later, now, tokens, clock) }.filter { action in
+                    action.kind != .password || !renewed.contains(action.name.key)
                 }
-                let known = try await deedsOfEarlierAttempt(restored.time)
-                let new = deeds.filter { deed in
+                let known = try await actionsOfEarlierAttempt(restored.time)
+                let new = actions.filter { action in
                     !known.contains {
-                        ($0.kind, $0.name, $0.session, $0.posts) == (deed.kind, deed.name, deed.session, deed.posts)
+                        ($0.kind, $0.name, $0.session, $0.posts) == (action.kind, action.name, action.session, action.posts)
                     }
                 }
-                for var deed in new.prefix(max(0, BlogLimits.undoneDeeds - known.count)) {
-                    if deed.posts.count == 1 { deed.detail = try await excerpt(of: deed.posts[0], by: deed.name) }
-                    _ = try await server.write(Tuple(deed.fields), to: BlogSpaces.settings, key: nil)
+                for var action in new.prefix(max(0, BlogLimits.undoneActions - known.count)) {
+                    if action.posts.count == 1 { action.detail = try await excerpt(of: action.posts[0], by: action.name) }
+                    _ = try await server.write(Tuple(action.fields), to: BlogSpaces.settings, key: nil)
                 }
-                for deed in deeds { try await enforce(deed) }
+                for action in actions { try await enforce(action) }
             }
         }
         let origin = SiteOrigin(cluster: known?.cluster ?? restored.cluster, restored: restored.time)
@@ -149,13 +149,13 @@ package struct RestoreService: BlogService {
     }
 
     /// The deeds that an earlier attempt listed before it failed. Those of an earlier restore go, because the backup contained them.
-    private func deedsOfEarlierAttempt(_ time: UInt64) async throws -> [UndoneDeed] {
-        var known: [UndoneDeed] = []
-        for deed in try await undoneDeeds() {
-            if clock.time(of: deed.id) >= time {
-                known.append(deed)
+    private func actionsOfEarlierAttempt(_ time: UInt64) async throws -> [UndoneAction] {
+        var known: [UndoneAction] = []
+        for action in try await undoneActions() {
+            if clock.time(of: action.id) >= time {
+                known.append(action)
             } else {
-                _ = try await server.take(deed.id, from: BlogSpaces.settings)
+                _ = try await server.take(action.id, from: BlogSpaces.settings)
             }
         }
         return known
@@ -200,20 +200,20 @@ BlogTransaction(
     }
 
     /// Shuts out at once whom the restore let in again, such as the thief of a phone. Admins may look at the list only days later.
-    private func enforce(_ deed: UndoneDeed) async throws {
+    private func enforce(_ action: UndoneAction) async throws {
         // Somebody must be left who can look at it.
-        let isLastAdmin = accounts.admins.map(\.name) == [deed.name]
+        let isLastAdmin = accounts.admins.map(\.name) == [action.name]
         do {
-            switch deed.kind {
+            switch action.kind {
             case .suspension where !isLastAdmin:
                 _ = try await accounts.change(
-                    deed.name, byOperator: "operator", standing: .suspended, reason: deed.detail)
+                    action.name, byOperator: "operator", standing: .suspended, reason: action.detail)
             case .role where !isLastAdmin:
-                let role = Account.Role(rawValue: deed.detail)
-                _ = try await accounts.change(deed.name, byOperator: "operator", role: role)
-            case .suspension, .deletedAccount: _ = try await sessions.endSessions(of: deed.name)
-            case .signOut, .token: if let digest = deed.session { try await sessions.endSession(digest) }
-            case .password: try await database.commit(BlogTransaction(Self.passwordSteps(deed)))
+                let role = Account.Role(rawValue: action.detail)
+                _ = try await accounts.change(action.name, byOperator: "operator", role: role)
+            case .suspension, .deletedAccount: _ = try await sessions.endSessions(of: action.name)
+            case .signOut, .token: if let digest = action.session { try await sessions.endSession(digest) }
+            case .password: try await database.commit(BlogTransaction(Self.passwordSteps(action)))
             case .role, .deletedPosts: break
             }
         } catch let problem as BlogError {
@@ -222,63 +222,63 @@ BlogTransaction(
         }
     }
 
-    private static func passwordSteps(_ deed: UndoneDeed) -> [Transaction.Step] {
+    private static func passwordSteps(_ action: UndoneAction) -> [Transaction.Step] {
         [
-            .takeIfAny(space: BlogSpaces.credentials, .init(SessionService.credential(of: deed.name))),
-            .write(deed.password, to: BlogSpaces.credentials),
+            .takeIfAny(space: BlogSpaces.credentials, .init(SessionService.credential(of: action.name))),
+            .write(action.password, to: BlogSpaces.credentials),
         ]
     }
 
     // MARK: - What the restore undid
 
     /// The deeds that no admin has done again or dismissed yet.
-    package func undoneDeeds() async throws -> [UndoneDeed] {
-        let page = Page(limit: BlogLimits.undoneDeeds)
+    package func undoneActions() async throws -> [UndoneAction] {
+        let page = Page(limit: BlogLimits.undoneActions)
         return try await server.readAll(
-            UndoneDeed.template, from: BlogSpaces.settings, page: page, consistency: .linearizable
-        ).tuples.compactMap(UndoneDeed.init)
+            UndoneAction.template, from: BlogSpaces.settings, page: page, consistency: .linearizable
+        ).tuples.compactMap(UndoneAction.init)
     }
 
     /// Does a deed again, unless another admin was first.
     package func doAgain(_ id: TupleID, by user: SignedInUser) async throws {
         guard user.role == .admin else { throw BlogError.needs(.admin) }
-        let found = try await server.readAll(UndoneDeed.template, from: BlogSpaces.settings, page: Page(only: id))
-        guard let deed = found.tuples.first.flatMap(UndoneDeed.init) else { return }
-        try await perform(deed, by: user)
-        _ = try await server.take(deed.id, from: BlogSpaces.settings)
+        let found = try await server.readAll(UndoneAction.template, from: BlogSpaces.settings, page: Page(only: id))
+        guard let action = found.tuples.first.flatMap(UndoneAction.init) else { return }
+        try await perform(action, by: user)
+        _ = try await server.take(action.id, from: BlogSpaces.settings)
     }
 
     /// Does all deeds again that this admin can do, except that the admin stays signed in.
     /// - Throws: the last problem. The deeds that had one are left.
     package func doAllAgain(by user: SignedInUser) async throws {
         var problem: BlogError?
-        for deed in try await undoneDeeds() where deed.session != user.session.digest {
-            do { try await doAgain(deed.id, by: user) } catch let error as BlogError { problem = error }
+        for action in try await undoneActions() where action.session != user.session.digest {
+            do { try await doAgain(action.id, by: user) } catch let error as BlogError { problem = error }
         }
         if let problem { throw problem }
     }
 
     /// Forgets all these deeds, so that everything stays as the backup had it.
-    package func dismissDeeds(by user: SignedInUser) async throws {
+    package func dismissActions(by user: SignedInUser) async throws {
         guard user.role == .admin else { throw BlogError.needs(.admin) }
-        try await database.takeAll(UndoneDeed.template, BlogSpaces.settings)
+        try await database.takeAll(UndoneAction.template, BlogSpaces.settings)
     }
 
-    private func perform(_ deed: UndoneDeed, by user: SignedInUser) async throws {
-        switch deed.kind {
-        case .deletedAccount: try await accounts.deleteAgain(deed.name, by: user)
+    private func perform(_ action: UndoneAction, by user: SignedInUser) async throws {
+        switch action.kind {
+        case .deletedAccount: try await accounts.deleteAgain(action.name, by: user)
         case .suspension:
-            _ = try await accounts.setStanding(.suspended, of: deed.name, by: user, reason: deed.detail)
+            _ = try await accounts.setStanding(.suspended, of: action.name, by: user, reason: action.detail)
         case .role:
-            _ = try await accounts.setRole(Account.Role(rawValue: deed.detail) ?? .user, of: deed.name, by: user)
-        case .signOut, .token: if let digest = deed.session { try await sessions.endSession(digest) }
+            _ = try await accounts.setRole(Account.Role(rawValue: action.detail) ?? .user, of: action.name, by: user)
+        case .signOut, .token: if let digest = action.session { try await sessions.endSession(digest) }
         case .password:
             try await database.commit(
 BlogTransaction(
 for: user, atLeast: .admin,
-                Self.passwordSteps(deed) + [.auditEntry("password", user.name, deed.name)]))
+                Self.passwordSteps(action) + [.auditEntry("password", user.name, action.name)]))
         case .deletedPosts:
-            for post in deed.posts {
+            for post in action.posts {
                 do {
                     try await posts.delete(post, isNoted: false, as: user)
                 } catch let problem as BlogError where problem.kind == .notFound { continue }
@@ -308,8 +308,8 @@ extension BlogIndex.State {
     ///   - tokens: those of the backup.
     fileprivate func undone(
         since later: LatestState, _ now: LatestState, _ tokens: [TokenRecord], _ clock: ClusterClock
-    ) -> [UndoneDeed] {
-        var deeds: [UndoneDeed] = []
+    ) -> [UndoneAction] {
+        var actions: [UndoneAction] = []
         // People who are deleted or suspended are signed out, too. Posts go only with a deleted account.
         var gone: Set<AccountName> = []
         var deleted: Set<AccountName> = []
@@ -318,53 +318,53 @@ extension BlogIndex.State {
             guard let new = later.accounts[key], new.standing != .deleted else {
                 gone.insert(account.name)
                 deleted.insert(account.name)
-                deeds.append(UndoneDeed(.deletedAccount, account.name))
+                actions.append(UndoneAction(.deletedAccount, account.name))
                 continue
             }
             if new.standing == .suspended {
                 gone.insert(account.name)
-                deeds.append(UndoneDeed(.suspension, account.name, detail: later.reasons[key] ?? ""))
+                actions.append(UndoneAction(.suspension, account.name, detail: later.reasons[key] ?? ""))
             }
-            if new.role != account.role { deeds.append(UndoneDeed(.role, account.name, detail: new.role.rawValue)) }
+            if new.role != account.role { actions.append(UndoneAction(.role, account.name, detail: new.role.rawValue)) }
             if let password = later.passwords[key], now.passwords[key] != password {
-                var deed = UndoneDeed(.password, account.name)
-                deed.password = password
-                deeds.append(deed)
+                var action = UndoneAction(.password, account.name)
+                action.password = password
+                actions.append(action)
             }
         }
         // Some browsers may have been away for so long that their sessions expired. To end those again does no harm.
         for session in accounts.sessions.values.sorted(by: { $0.id < $1.id })
         where later.sessions[session.digest] == nil {
             guard clock.time(of: session.id) <= later.time, !gone.contains(session.name) else { continue }
-            var deed = UndoneDeed(.signOut, session.name, detail: session.application)
-            deed.session = session.digest
-            deeds.append(deed)
+            var action = UndoneAction(.signOut, session.name, detail: session.application)
+            action.session = session.digest
+            actions.append(action)
         }
         // The end of a session also ends its token.
-        let ended = Set(deeds.compactMap(\.session))
+        let ended = Set(actions.compactMap(\.session))
         for token in tokens where !later.tokens.contains(token.digest) && !ended.contains(token.digest) {
             guard !gone.contains(AccountName(token.user)) else { continue }
-            var deed = UndoneDeed(.token, AccountName(token.user))
-            deed.session = token.digest
-            deeds.append(deed)
+            var action = UndoneAction(.token, AccountName(token.user))
+            action.session = token.digest
+            actions.append(action)
         }
-        return deeds + deletedPosts(since: later, now, clock).filter { !deleted.contains($0.name) }
+        return actions + deletedPosts(since: later, now, clock).filter { !deleted.contains($0.name) }
     }
 
     private func deletedPosts(
         since later: LatestState, _ now: LatestState, _ clock: ClusterClock
-    ) -> [UndoneDeed] {
+    ) -> [UndoneAction] {
         let kept = Set(later.posts)
         var deleted: [AccountName: [TupleID]] = [:]
         for id in now.posts where !kept.contains(id) && clock.time(of: TupleID(id)) <= later.time {
             if let author = author(ofPost: id) { deleted[author, default: []].append(TupleID(id)) }
         }
-        return deleted.sorted { $0.key < $1.key }.flatMap { name, ids -> [UndoneDeed] in
+        return deleted.sorted { $0.key < $1.key }.flatMap { name, ids -> [UndoneAction] in
             let atOnce = ids.count <= Self.postsOneByOne ? 1 : BlogLimits.undonePosts
             return stride(from: 0, to: ids.count, by: atOnce).map { start in
-                var deed = UndoneDeed(.deletedPosts, name)
-                deed.posts = Array(ids[start..<min(start + atOnce, ids.count)])
-                return deed
+                var action = UndoneAction(.deletedPosts, name)
+                action.posts = Array(ids[start..<min(start + atOnce, ids.count)])
+                return action
             }
         }
     }

@@ -29,7 +29,7 @@ extension SiteService {
                     activity.posts += 1
                     return true
                 }
-                for person in state.people where person.posts.newest ?? 0 > first && state.isHere(person) {
+                for person in state.people where person.posts.newest ?? 0 > first && state.isLocalUser(person) {
                     person.posts.forEach(above: first, below: next, newestFirst: false) { _ in
                         activity.people += 1
                         return false
@@ -49,8 +49,8 @@ extension SiteService {
         return index.read { state in
             (
                 state.accounts.count,
-                state.people.reduce(0) { state.isHere($1) ? $0 + $1.posts.count - $1.closedPosts : $0 },
-                state.people.count { ($0.posts.newest ?? 0) > monthAgo && state.isHere($0) }
+                state.people.reduce(0) { state.isLocalUser($1) ? $0 + $1.posts.count - $1.closedPosts : $0 },
+                state.people.count { ($0.posts.newest ?? 0) > monthAgo && state.isLocalUser($0) }
             )
         }
     }

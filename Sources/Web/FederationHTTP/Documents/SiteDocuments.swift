@@ -65,7 +65,7 @@ struct SiteDocuments: Sendable {
     func note(_ status: Status) async throws -> OutgoingNote {
         let (id, author, post) = status.original
         let url = origin + PagePath.post(id, by: author.name)
-        let quotedPage = try await microblog.outbox.pageElsewhere(ofQuoted: post.quote)
+        let quotedPage = try await microblog.outbox.remotePage(ofQuoted: post.quote)
         let html = MessageHTML.document(
             post, isAnswer: post.parent != nil, page: url, quotedPage: quotedPage, origin: origin)
         var note = OutgoingNote(
@@ -109,56 +109,56 @@ struct SiteDocuments: Sendable {
     // MARK: - Acts
 
     /// - Returns: nil if there is nothing to send any more. For example, the post was deleted, or its author closed it.
-    func activity(for act: OutboxEntry) async throws -> OutgoingActivity? {
-        switch act.action {
+    func activity(for entry: OutboxEntry) async throws -> OutgoingActivity? {
+        switch entry.action {
         case .post, .edit:
             // Programs may write acts about posts of others.
-            guard let status = try await microblog.outbox.publicPost(TupleID(act.object), isSent: true),
-                status.original.account.name.text == act.person
+            guard let status = try await microblog.outbox.publicPost(TupleID(entry.object), isSent: true),
+                status.original.account.name.text == entry.person
             else { return nil }
-            return OutgoingActivity(act, .note(try await note(status)))
+            return OutgoingActivity(entry, .note(try await note(status)))
         case .deleting: return nil
         case .delete:
             let gone = OutgoingNote(
-                id: act.object, author: act.person, url: "", published: 0, audience: .public, content: "")
-            return OutgoingActivity(act, .note(gone))
-        case .boost, .like, .undoBoost, .undoLike: return try await mark(act)
+                id: entry.object, author: entry.person, url: "", published: 0, audience: .public, content: "")
+            return OutgoingActivity(entry, .note(gone))
+        case .boost, .like, .undoBoost, .undoLike: return try await mark(entry)
         case .follow, .undoFollow, .block, .undoBlock, .accept, .reject:
-            guard let name = act.to.first, let person = federation.person(AccountName(name)) else { return nil }
-            return activity(act, .id(person.id), to: person.id)
+            guard let name = entry.to.first, let person = federation.person(AccountName(name)) else { return nil }
+            return activity(entry, .id(person.id), to: person.id)
         case .profile:
-            guard let account = microblog.accounts.account(named: AccountName(act.person)), !account.isStranger else {
+            guard let account = microblog.accounts.account(named: AccountName(entry.person)), !account.isStranger else {
                 return nil
             }
-            return OutgoingActivity(act, .person(try await person(account)))
-        case .deleteAccount: return OutgoingActivity(act, .none)
+            return OutgoingActivity(entry, .person(try await person(account)))
+        case .deleteAccount: return OutgoingActivity(entry, .none)
         case .move:
-            let successor = federation.successorID(of: AccountName(act.person))
-            return successor.map { OutgoingActivity(act, .id($0)) }
+            let successor = federation.successorID(of: AccountName(entry.person))
+            return successor.map { OutgoingActivity(entry, .id($0)) }
         case .report:
-            guard let report = try await microblog.moderation.forwardedReport(act.object) else { return nil }
-            return OutgoingActivity(act, .report([report.person] + report.posts, comment: report.comment))
+            guard let report = try await microblog.moderation.forwardedReport(entry.object) else { return nil }
+            return OutgoingActivity(entry, .report([report.person] + report.posts, comment: report.comment))
         }
     }
 
     /// A like or boost, or its end.
-    private func mark(_ act: OutboxEntry) async throws -> OutgoingActivity? {
-        let uri = try await microblog.outbox.uri(of: TupleID(act.post), at: site) ?? site.post(act.post)
+    private func mark(_ entry: OutboxEntry) async throws -> OutgoingActivity? {
+        let uri = try await microblog.outbox.uri(of: TupleID(entry.post), at: site) ?? site.post(entry.post)
         guard let post = federation.post(uri: uri) else {
             // The post is gone, but others still show the boost. They know it by its own id.
-            return [.undoBoost, .undoLike].contains(act.action) ? OutgoingActivity(act, .id(uri)) : nil
+            return [.undoBoost, .undoLike].contains(entry.action) ? OutgoingActivity(entry, .id(uri)) : nil
         }
         let author = AccountName(post.author)
         // Only its author learns of a like, and knows the post already.
-        guard post.isForAll || author.isRemote && [.like, .undoLike].contains(act.action) else { return nil }
+        guard post.isForAll || author.isRemote && [.like, .undoLike].contains(entry.action) else { return nil }
         let id = author.isRemote ? federation.person(author)?.id : site.person(post.author)
-        return activity(act, .id(uri), to: id)
+        return activity(entry, .id(uri), to: id)
     }
 
     private func activity(
-        _ act: OutboxEntry, _ object: OutgoingActivity.Object, to person: String?
+        _ entry: OutboxEntry, _ object: OutgoingActivity.Object, to person: String?
     ) -> OutgoingActivity {
-        var activity = OutgoingActivity(act, object)
+        var activity = OutgoingActivity(entry, object)
         activity.people = [person].compactMap { $0 }
         return activity
     }

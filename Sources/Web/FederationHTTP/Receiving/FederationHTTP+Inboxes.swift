@@ -47,23 +47,23 @@ extension FederationHTTP {
         // Fetch nothing for a server that has sent too much.
         try checkLimits(of: host, request)
         let date = context.request.headers[.date].flatMap(Timestamp.seconds(http:))
-        var reception = InboxRequest(request, at: site, date: date, now: microblog.clock.now)
-        var step = reception.begin(microblog.federation)
-        if reception.isUncertain {
+        var inboxRequest = InboxRequest(request, at: site, date: date, now: microblog.clock.now)
+        var step = inboxRequest.begin(microblog.federation)
+        if inboxRequest.isUncertain {
             // The follow or post that the activity refers to may have been written at another server a moment ago.
             let reached = await microblog.log.attempt(to: "apply an incoming activity") {
                 try await microblog.database.catchUp(.linearizable)
             }
             guard reached != nil, microblog.index.isCurrent else { throw Self.later }
-            step = reception.begin(microblog.federation)
+            step = inboxRequest.begin(microblog.federation)
         }
         guard case .fetch = step else { return try await Self.reply(finish(step, at: site).get()) }
         guard checked.enter(host, bytes: request.body.count) else { throw Self.later }
         // This goes on after the answer. So if a thousand people of a slow server follow somebody at once, all of them get through at their first or
         // second try.
-        let work = Task { [reception, step] in
+        let work = Task { [inboxRequest, step] in
             defer { checked.leave(host, bytes: request.body.count) }
-            return await finish(check(reception, step, at: site), at: site)
+            return await finish(check(inboxRequest, step, at: site), at: site)
         }
         // The sender repeats an activity that cannot be checked in time.
         guard let result = await work.value(within: .milliseconds(FederationLimits.timeout)) else {
@@ -89,16 +89,16 @@ extension FederationHTTP {
 
     /// Fetches what the check of an activity needs.
     /// - step: the first fetch.
-    private func check(_ reception: InboxRequest, _ step: InboxRequest.Step, at site: SiteAddress) async
+    private func check(_ inboxRequest: InboxRequest, _ step: InboxRequest.Step, at site: SiteAddress) async
         -> InboxRequest.Step
     {
         await withTimeout(Self.longestCheck) { [self] in
-            var (reception, step) = (reception, step)
+            var (inboxRequest, step) = (inboxRequest, step)
             while case .fetch(let fetch) = step {
-                step = reception.resume(await client.get(fetch, at: site), microblog.federation)
+                step = inboxRequest.resume(await client.get(fetch, at: site), microblog.federation)
             }
             // Otherwise, each forged request in this person's name would cause another fetch.
-            if let signer = reception.refreshed { await microblog.log.attempt(to: "store a remote user") { try await microblog.federation.remember(signer) } }
+            if let signer = inboxRequest.refreshed { await microblog.log.attempt(to: "store a remote user") { try await microblog.federation.remember(signer) } }
             return step
         } ?? .answer(503)
     }
@@ -108,13 +108,13 @@ extension FederationHTTP {
         switch step {
         case .answer(let status): return .success(status)
         case .fetch: return .failure(Self.later)
-        case .apply(let act):
-            let host = act.person.host
-            do throws(APIError) { try limits.count(limit(of: act), of: host) } catch { return .failure(error) }
+        case .apply(let activity):
+            let host = activity.person.host
+            do throws(APIError) { try limits.count(limit(of: activity), of: host) } catch { return .failure(error) }
             await microblog.outbox.hear(from: host)
-            guard case .done = await received.apply(act) else { return .failure(Self.later) }
-            if case .post(let note, answers: nil) = act.deed, let parent = note.inReplyTo,
-                microblog.federation.isFollowed(act.person.name)
+            guard case .done = await received.apply(activity) else { return .failure(Self.later) }
+            if case .post(let note, answers: nil) = activity.kind, let parent = note.inReplyTo,
+                microblog.federation.isFollowed(activity.person.name)
             {
                 finder.complete(above: parent, at: site)
             }
@@ -123,9 +123,9 @@ extension FederationHTTP {
     }
 
     /// Servers that nobody here knows could otherwise fill the cluster with their posts. But many people of one may follow at once.
-    private func limit(of act: VerifiedActivity) -> RequestLimits.Kind {
-        if case .follow = act.deed { return .activity }
-        return microblog.federation.isLinked(host: act.person.host) ? .activity : .strangeActivity
+    private func limit(of activity: VerifiedActivity) -> RequestLimits.Kind {
+        if case .follow = activity.kind { return .activity }
+        return microblog.federation.isLinked(host: activity.person.host) ? .activity : .strangeActivity
     }
 
     private static let later = APIError(

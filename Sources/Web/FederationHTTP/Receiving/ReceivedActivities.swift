@@ -13,16 +13,16 @@ actor ReceivedActivities {
     init(_ inbox: InboxService) { self.inbox = inbox }
 
     /// Goes on to the end, even if the other server hangs up.
-    func apply(_ act: VerifiedActivity) async -> InboxService.Outcome {
-        if let known = tasks[act.digest] { return await known.value }
-        let task = Task { [inbox] in await inbox.apply(act) }
-        tasks[act.digest] = task
-        order.append(act.digest)
+    func apply(_ activity: VerifiedActivity) async -> InboxService.Outcome {
+        if let known = tasks[activity.digest] { return await known.value }
+        let task = Task { [inbox] in await inbox.apply(activity) }
+        tasks[activity.digest] = task
+        order.append(activity.digest)
         if order.count > Self.limit { tasks[order.removeFirst()] = nil }
         let outcome = await task.value
-        switch (outcome, act.deed) {
+        switch (outcome, activity.kind) {
         // Apply it when it comes again. Some servers send the very same activity when somebody follows again.
-        case (.later, _), (_, .follow): forget(act.digest)
+        case (.later, _), (_, .follow): forget(activity.digest)
         default: break
         }
         return outcome

@@ -72,8 +72,8 @@ final class DeliveryRound: Sendable {
             confirmed = .now
             guard await log.attempt(to: "renew a claim", { try await claim.renew(for: Self.lease) }) == true else { return .lost }
         }
-        for act in known.acts.sorted(by: { $0.id < $1.id }) { hear(act) }
-        var state = State(scheduler: DeliveryScheduler(known.acts, known.hosts, known.late), confirmed: confirmed)
+        for entry in known.entries.sorted(by: { $0.id < $1.id }) { hear(entry) }
+        var state = State(scheduler: DeliveryScheduler(known.entries, known.hosts, known.late), confirmed: confirmed)
         return await withDiscardingTaskGroup { group in
             group.addTask { [events] in
                 for await news in known.news { events.add(.news(news)) }
@@ -192,10 +192,10 @@ final class DeliveryRound: Sendable {
     private func note(_ event: DeliveryEvents.Event, _ state: inout State) -> End? {
         if case .recorded = event {} else { state.latest = .now }
         switch event {
-        case .news(.written(let act)):
-            state.scheduler.add(act)
-            hear(act)
-        case .news(.removed(let act)): state.scheduler.remove(act)
+        case .news(.written(let entry)):
+            state.scheduler.add(entry)
+            hear(entry)
+        case .news(.removed(let entry)): state.scheduler.remove(entry)
         case .news(.heard(let host)): state.scheduler.hear(from: host)
         case .newsEnded: state.ending = state.ending ?? (.behind, .now)
         case .finished(let task, let outcome):

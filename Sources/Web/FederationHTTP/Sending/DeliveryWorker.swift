@@ -27,25 +27,25 @@ struct DeliveryWorker: Sendable {
     let http: OutgoingHTTP
     let client: FederationClient
     let turns: HostTurns
-    let documents: ActDocuments
+    let documents: OutboxDocuments
     let refusals: Refusals
 
     private var federation: FederationService { microblog.federation }
 
     func run(_ task: DeliveryScheduler.DeliveryTask) async -> DeliveryScheduler.Outcome {
         switch task {
-        case .deliver(let act, let host): await deliver(act, to: host)
-        case .refresh(let act, let host): await refresh(microblog.outbox.addressees(of: act, at: host))
+        case .deliver(let entry, let host): await deliver(entry, to: host)
+        case .refresh(let entry, let host): await refresh(microblog.outbox.addressees(of: entry, at: host))
         }
     }
 
     // MARK: - Sending
 
-    private func deliver(_ act: OutboxEntry, to host: String) async -> DeliveryScheduler.Outcome {
+    private func deliver(_ entry: OutboxEntry, to host: String) async -> DeliveryScheduler.Outcome {
         let signed: (document: [UInt8], signer: RequestSigner)?
         // The reason is not the other server, so its later acts need not wait.
-        do { signed = try await prepare(act) } catch { return .answered(status: 500) }
-        let people = microblog.outbox.addressees(of: act, at: host)
+        do { signed = try await prepare(entry) } catch { return .answered(status: 500) }
+        let people = microblog.outbox.addressees(of: entry, at: host)
         let inboxes = Set(people.map { $0.sharedInbox ?? $0.inbox }).compactMap { OutgoingURL(written: $0) }
             .filter { !federation.isBlocked(host: $0.host) }
         guard let (document, signer) = signed, !inboxes.isEmpty else { return .nothing }
@@ -59,12 +59,12 @@ struct DeliveryWorker: Sendable {
 
     /// Tries again for some seconds if this server cannot read its data, or has no key yet.
     /// - Returns: nil if there is nothing to send.
-    private func prepare(_ act: OutboxEntry) async throws -> (document: [UInt8], signer: RequestSigner)? {
+    private func prepare(_ entry: OutboxEntry) async throws -> (document: [UInt8], signer: RequestSigner)? {
         var tries = 1
         while true {
             do {
-                guard let document = try await documents.document(of: act) else { return nil }
-                if let signer = try await RequestSigner(microblog, act.sender(at: site)) {
+                guard let document = try await documents.document(of: entry) else { return nil }
+                if let signer = try await RequestSigner(microblog, entry.sender(at: site)) {
                     return (document, signer)
                 }
             } catch  where tries == DeliveryLimits.documentTries { throw error } catch {}

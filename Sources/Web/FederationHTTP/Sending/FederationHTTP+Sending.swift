@@ -66,7 +66,7 @@ extension FederationHTTP {
     private func send(
         at site: SiteAddress, _ claim: Claim, since claimed: ContinuousClock.Instant, _ mentions: MentionSearch
     ) async -> DeliveryRound.End {
-        let documents = ActDocuments(SiteDocuments(microblog: microblog, site: site))
+        let documents = OutboxDocuments(SiteDocuments(microblog: microblog, site: site))
         let runner = DeliveryWorker(
             microblog: microblog, site: site, http: inboxes, client: client, turns: deliveryTurns, documents: documents,
             refusals: refusals)

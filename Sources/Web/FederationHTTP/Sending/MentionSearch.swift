@@ -17,7 +17,7 @@ final class MentionSearch: Sendable {
     private static let pauses: [Duration] = [.zero, .seconds(60), .seconds(600)]
 
     private struct Post: Sendable {
-        var act: OutboxEntry
+        var entry: OutboxEntry
         var site: SiteAddress
     }
 
@@ -39,14 +39,14 @@ final class MentionSearch: Sendable {
     }
 
     /// Looks for the people whom a post mentions, unless this server has already looked at this act or a newer one.
-    func look(for act: OutboxEntry, at site: SiteAddress) {
+    func look(for entry: OutboxEntry, at site: SiteAddress) {
         let isNew = newest.withLock { newest in
-            guard act.id > newest else { return false }
-            newest = act.id
+            guard entry.id > newest else { return false }
+            newest = entry.id
             return true
         }
-        guard isNew, [.post, .edit].contains(act.action), act.to.isEmpty else { return }
-        source.yield(Post(act: act, site: site))
+        guard isNew, [.post, .edit].contains(entry.action), entry.to.isEmpty else { return }
+        source.yield(Post(entry: entry, site: site))
     }
 
     /// Runs until the task is cancelled.
@@ -71,8 +71,8 @@ final class MentionSearch: Sendable {
     }
 
     private func unknownPeople(in post: Post) -> [AccountName] {
-        microblog.outbox.unknownPeople(in: TupleID(post.act.object)).prefix(DeliveryLimits.mentions).filter { _ in
-            (try? limits.count(.mention, of: post.act.person)) != nil
+        microblog.outbox.unknownPeople(in: TupleID(post.entry.object)).prefix(DeliveryLimits.mentions).filter { _ in
+            (try? limits.count(.mention, of: post.entry.person)) != nil
         }
     }
 
@@ -89,7 +89,7 @@ final class MentionSearch: Sendable {
                 }
                 if let person = result?.person {
                     let stored: Void? = await microblog.log.attempt(to: "store a remote user") {
-                        try await BackOff.whileBusy { try await microblog.federation.remember(person, telling: post.act) }
+                        try await BackOff.whileBusy { try await microblog.federation.remember(person, resending: post.entry) }
                     }
                     // The post is delivered to that person only after this write.
                     if stored == nil { silent.append(name) }

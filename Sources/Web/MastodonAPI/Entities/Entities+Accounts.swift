@@ -59,7 +59,7 @@ extension Entities {
             "noindex": false,
             "hide_collections": .bool(preferences.hidesFollows), "created_at": .string(created(account)),
             "note": .string(note), "url": .string(url(account)),
-            "uri": .string(account.idElsewhere ?? origin + PagePath.id(ofPerson: account.name)),
+            "uri": .string(account.remoteID ?? origin + PagePath.id(ofPerson: account.name)),
             "avatar": .string(avatar),
             "avatar_static": .string(avatar), "header": .string(header), "header_static": .string(header), "emojis": [],
             "avatar_description": .string(source.descriptions.avatar),
@@ -84,7 +84,7 @@ extension Entities {
     }
 
     func url(_ account: Account) -> String {
-        account.pageElsewhere ?? origin + (PagePath.person(account.name) ?? PagePath.id(ofPerson: account.name))
+        account.remotePage ?? origin + (PagePath.person(account.name) ?? PagePath.id(ofPerson: account.name))
     }
 
     func avatar(of account: Account) -> String {

@@ -77,7 +77,7 @@ package final class PushDelivery: Sendable {
                 }
                 // The stream ends if this server is too busy to read all changes.
                 for await changes in news {
-                    for case .told(let name, let notification) in changes { push(notification, to: name) }
+                    for case .notified(let name, let notification) in changes { push(notification, to: name) }
                 }
             }
             group.cancelAll()

@@ -60,7 +60,7 @@ struct PushWriter: Sendable {
     private func notice(
         _ notification: BlogIndex.Notification, for name: AccountName, _ policy: PushSubscription.Policy
     ) async -> ShownNotification? {
-        let notices = await microblog.notifications.notices(toldBy: .told(name, notification))
+        let notices = await microblog.notifications.notices(causedBy: .notified(name, notification))
         return notices.first { $0.user == name && isWanted($0.notice, by: name, policy) }?.notice
     }
 

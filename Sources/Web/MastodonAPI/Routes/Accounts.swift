@@ -58,7 +58,7 @@ extension MastodonAPI {
             let posts = call.parameters.all("status_ids").compactMap { UInt64($0).map(TupleID.init) }
             let (category, comment) = (call.parameters["category"] ?? "other", call.parameters["comment"] ?? "")
             let isForwarded =
-                call.parameters.flag("forward") && microblog.moderation.serverToTell(about: account.name) != nil
+                call.parameters.flag("forward") && microblog.moderation.instanceToNotify(about: account.name) != nil
             let id = try await microblog.moderation.report(
                 account.name, posts, category: category, comment: comment, isForwarded: isForwarded, as: user)
             return call.respond([

@@ -115,10 +115,10 @@ package final class MastodonStreams: Sendable {
             for (post, author) in posts { await tell("status.update", of: post, by: author, listeners) }
         case .fact(.record(let record), _): tell(record, listeners)
         case .fact, .reported: return
-        case .told(let name, _):
+        case .notified(let name, _):
             // There are many notifications, and most of them are for people who follow no stream.
             guard listeners.keys.contains(where: { $0.stream.notified == name }) else { return }
-            for (name, notice) in await microblog.notifications.notices(toldBy: change) {
+            for (name, notice) in await microblog.notifications.notices(causedBy: change) {
                 tell(notice, to: name, await microblog.notifications.numbers(of: name), listeners)
             }
         }

@@ -78,7 +78,7 @@ package enum MessageHTML {
                 } ?? "@\(name)"
             case .handle(let name, let host):
                 // Apps and other servers recognize the person by the address that the person's own server gives.
-                person(name, host, people)?.pageElsewhere.map { address in
+                person(name, host, people)?.remotePage.map { address in
                     "<span class=\"h-card\"><a href=\"\(escape(address))\" class=\"u-url mention\">@<span>\(name)</span></a></span>"
                 } ?? handle(name, host, more: "target=\"_blank\" ")
             }

@@ -114,8 +114,8 @@ struct FederationView: FramedView {
         isOn = isOn && !isCopy
         followers = say.number(overview.followers)
         waiting =
-            overview.waiting < FederationAdmin.countedActs
-            ? say.number(overview.waiting) : say.number(FederationAdmin.countedActs) + "+"
+            overview.waiting < FederationAdmin.countedEntries
+            ? say.number(overview.waiting) : say.number(FederationAdmin.countedEntries) + "+"
         late = overview.late > 0 ? say("refused for now, and tried again: \(overview.late)") : nil
         silent = overview.silent.prefix(Self.shownHosts).map { record in
             Silent(

@@ -32,7 +32,7 @@ extension WebPages {
             }
         }
         addDownload(to: &routes)
-        addUndoneDeeds(to: &routes)
+        addUndoneActions(to: &routes)
         addRestore(to: &routes)
     }
 
@@ -61,10 +61,10 @@ extension WebPages {
             } catch { view.failure = "\(error)" }
             view.hasBackups = !view.backups.isEmpty
         }
-        let deeds = try await microblog.restoring.undoneDeeds()
-        view.hasUndone = !deeds.isEmpty
-        view.undone = deeds.prefix(Self.shownDeeds).map { .init($0, say) }
-        let rest = deeds.count - view.undone.count
+        let actions = try await microblog.restoring.undoneActions()
+        view.hasUndone = !actions.isEmpty
+        view.undone = actions.prefix(Self.shownActions).map { .init($0, say) }
+        let rest = actions.count - view.undone.count
         view.moreUndone = rest > 0 ? say("and \(rest) more") : nil
         var response = page(view, template: "backups", status: outcome.status)
         // Without JavaScript, the page must ask again by itself.
@@ -140,16 +140,16 @@ extension WebPages {
 
     // MARK: - What a restore undid
 
-    private static let shownDeeds = 100
+    private static let shownActions = 100
 
-    private func addUndoneDeeds(to routes: inout Routes) {
+    private func addUndoneActions(to routes: inout Routes) {
         routes.on(.post, "\(Self.path)/undone/:id") { context in
             try await answer(context, needs: .admin, showing: backupsPage) { user, _ in
                 let say = Self.language(context)
                 switch context.parameter("id") {
                 case "all": try await microblog.restoring.doAllAgain(by: user)
                 case "dismiss":
-                    try await microblog.restoring.dismissDeeds(by: user)
+                    try await microblog.restoring.dismissActions(by: user)
                     return say("Everything stays as it is.")
                 case let id: try await microblog.restoring.doAgain(TupleID(UInt64(id) ?? 0), by: user)
                 }
@@ -293,25 +293,25 @@ struct BackupsView: FramedView {
         var id: String
         var text: String
 
-        init(_ deed: UndoneDeed, _ say: Language) {
-            id = deed.id.description
-            let name = deed.name
+        init(_ action: UndoneAction, _ say: Language) {
+            id = action.id.description
+            let name = action.name
             text =
-                switch deed.kind {
+                switch action.kind {
                 case .deletedAccount: say("\(name) had deleted their account")
                 case .suspension: say("\(name) was suspended")
                 case .role:
                     say(
-                        "The role of \(name) had changed: \(ActivityWords.role(Account.Role(rawValue: deed.detail) ?? .user, say))"
+                        "The role of \(name) had changed: \(ActivityWords.role(Account.Role(rawValue: action.detail) ?? .user, say))"
                     )
                 case .password: say("The password of \(name) had changed")
                 case .signOut:
                     say(
-                        "\(name) was signed out here: \(deed.detail.contains("/") ? BrowserName.title(deed.detail, say) : deed.detail)"
+                        "\(name) was signed out here: \(action.detail.contains("/") ? BrowserName.title(action.detail, say) : action.detail)"
                     )
                 case .token: say("A token of \(name) was revoked")
-                case .deletedPosts where deed.detail.isEmpty: say("\(deed.posts.count) posts by \(name) were deleted")
-                case .deletedPosts: say("A post by \(name) was deleted: \(deed.detail)")
+                case .deletedPosts where action.detail.isEmpty: say("\(action.posts.count) posts by \(name) were deleted")
+                case .deletedPosts: say("A post by \(name) was deleted: \(action.detail)")
                 }
         }
     }

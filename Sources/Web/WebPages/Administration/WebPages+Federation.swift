@@ -110,7 +110,7 @@ extension WebPages {
 
     /// Lets somebody who reports a person on another server tell the moderators there, too. Returns nil for people here.
     func choiceToForward(reportAbout account: Account, _ say: Language) -> FormPage.Field? {
-        guard let server = microblog.moderation.serverToTell(about: account.name) else { return nil }
+        guard let server = microblog.moderation.instanceToNotify(about: account.name) else { return nil }
         var field = FormPage.Field(
             name: "forward", label: say("Also tell the moderators of \(server.prefix(64))?"),
             hint: say("They get your words and the post, but not your name."))
@@ -119,9 +119,9 @@ extension WebPages {
     }
 
     /// The address of the person's own page, for visitors who are not signed in. They see people elsewhere only in conversations.
-    func pageElsewhere(of timeline: Timeline, _ viewer: Viewer) -> Response? {
+    func remotePage(of timeline: Timeline, _ viewer: Viewer) -> Response? {
         guard viewer.user == nil, case .user(let name) = timeline,
-            let page = microblog.accounts.account(named: name)?.pageElsewhere
+            let page = microblog.accounts.account(named: name)?.remotePage
         else { return nil }
         return .redirect(page)
     }

@@ -51,7 +51,7 @@ extension WebPages {
         }
         let age = BackupAge(backup, try await microblog.backups.plan(), now: now)
         let last = try await microblog.site.lostBackup() == nil ? age.label(say) : say("The last backup is gone")
-        let undone = try await microblog.restoring.undoneDeeds().count
+        let undone = try await microblog.restoring.undoneActions().count
         let (reports, rule) = (microblog.moderation.openReports(for: user), try await microblog.accounts.signUpRule())
         let missing = status.members.filter { !$0.isReachable }.map(\.name)
         let servers =

@@ -78,7 +78,7 @@ extension WebPages {
                 return .init(name: "@\(name)", url: PagePath.person(name))
             }
             // Visitors go to the other server. Most use this path.
-            let page = microblog.accounts.account(named: name)?.pageElsewhere
+            let page = microblog.accounts.account(named: name)?.remotePage
             return .init(name: "@\(name)", url: page ?? "https://\(host)/@\(name.text.dropLast(host.count + 1))")
         }
     }
@@ -117,7 +117,7 @@ extension WebPages {
 extension PersonView {
     /// Shows what this server knows of somebody elsewhere. It does not know how many posts and followers they have.
     mutating func show(elsewhere account: Account, to viewer: Viewer) {
-        guard let page = account.pageElsewhere else { return }
+        guard let page = account.remotePage else { return }
         header = account.remoteHeader
         figures = [.init(text: viewer.say("Open the original page"), url: page)]
         guard !viewer.isFederated else { return }

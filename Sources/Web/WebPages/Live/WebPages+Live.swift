@@ -109,7 +109,7 @@ extension WebPages {
     private static func isNews(_ change: BlogChange, for name: AccountName?) -> Bool {
         switch change {
         case .posted, .removed, .fact(.boost, _), .fact(.reply, _), .reported: true
-        case .told(let told, _): told == name
+        case .notified(let told, _): told == name
         // The user read or cleared their notifications or messages, perhaps on another device.
         case .fact(.record(let record), _): [.marker, .conversation].contains(record.kind) && record.by == name
         case .fact(.cleared(let by, _), _), .fact(.dismissed(let by, _), _): by == name

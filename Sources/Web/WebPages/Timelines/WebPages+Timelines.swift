@@ -34,7 +34,7 @@ extension WebPages {
         let status = await cluster.snapshot()
         let viewer = try await viewer(context)
         let (reader, say) = (viewer.user?.name, viewer.say)
-        if let elsewhere = pageElsewhere(of: timeline, viewer) { return elsewhere }
+        if let elsewhere = remotePage(of: timeline, viewer) { return elsewhere }
         if let search = await refresh(timeline, for: viewer) { return search }
         if let path = microblog.timelines.timeline(timeline, for: reader).path,
             let moved = Self.moved(to: path + (tab?.rawValue ?? ""), context)

@@ -20,9 +20,9 @@ struct OutgoingDocumentTests {
     }
 
     private func sent(_ action: OutboxEntry.Action, _ object: OutgoingActivity.Object, post: UInt64 = 0) -> JSON {
-        var act = OutboxEntry(action, by: "ada", isByServer: true, id: 9 << 16, object: 8)
-        (act.post, act.uri) = (post, "https://b.example/f/1")
-        return OutgoingActivity(act, object).json(at: site)
+        var entry = OutboxEntry(action, by: "ada", isByServer: true, id: 9 << 16, object: 8)
+        (entry.post, entry.uri) = (post, "https://b.example/f/1")
+        return OutgoingActivity(entry, object).json(at: site)
     }
 
     @Test("a note has everything that people see")
@@ -60,10 +60,10 @@ struct OutgoingDocumentTests {
     @Test("each activity has its own id, and the same one at each try")
     func ids() {
         let person = OutgoingPerson(name: "ada", key: "PEM")
-        let act = 9 << 16
+        let entry = 9 << 16
         let expected: [(OutboxEntry.Action, OutgoingActivity.Object, String, String)] = [
             (.post, .note(note()), "Create", "posts/8#create"),
-            (.edit, .note(note()), "Update", "posts/8#update/\(act)"),
+            (.edit, .note(note()), "Update", "posts/8#update/\(entry)"),
             (.delete, .none, "Delete", "posts/8#delete"),
             (.boost, .id("https://b.example/p/1"), "Announce", "users/ada#boosts/8"),
             (.undoBoost, .id("https://b.example/p/1"), "Undo", "users/ada#boosts/8/undo"),
@@ -73,9 +73,9 @@ struct OutgoingDocumentTests {
             (.follow, .id("https://b.example/bea"), "Follow", "users/ada#follows/8"),
             (.undoFollow, .id("https://b.example/bea"), "Undo", "users/ada#follows/8/undo"),
             (.move, .id("https://b.example/ada"), "Move", "users/ada#moves/8"),
-            (.accept, .id("https://b.example/bea"), "Accept", "users/ada#accepts/\(act)"),
-            (.reject, .id("https://b.example/bea"), "Reject", "users/ada#rejects/\(act)"),
-            (.profile, .person(person), "Update", "users/ada#update/\(act)"),
+            (.accept, .id("https://b.example/bea"), "Accept", "users/ada#accepts/\(entry)"),
+            (.reject, .id("https://b.example/bea"), "Reject", "users/ada#rejects/\(entry)"),
+            (.profile, .person(person), "Update", "users/ada#update/\(entry)"),
             (.deleteAccount, .none, "Delete", "users/ada#delete"),
         ]
         for (action, object, type, id) in expected {

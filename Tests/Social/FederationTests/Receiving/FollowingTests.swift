@@ -36,7 +36,7 @@ struct FollowingTests {
         let followers = #""\#(Self.bea.id)/followers""#
         #expect(try send(activity("Create", note(#""as:Public""#)), following).summary == "post")
         let answer = activity("Create", note(#""as:Public""#, #","inReplyTo":"https://c.example/1""#))
-        guard case .post(let note, let answered)? = try send(answer, following).act?.deed else {
+        guard case .post(let note, let answered)? = try send(answer, following).verified?.kind else {
             Issue.record("no post")
             return
         }
@@ -73,7 +73,7 @@ struct FollowingTests {
         state.readers = [Self.bea.name]
         #expect(try send(activity("Like", "\"\(post)\""), state).summary == "like")
         #expect(try send(activity("Announce", "\"\(post)\""), state).summary == "boost")
-        guard case .post(_, let answered)? = try send(answer, state).act?.deed else {
+        guard case .post(_, let answered)? = try send(answer, state).verified?.kind else {
             Issue.record("no post")
             return
         }
@@ -97,12 +97,12 @@ struct FollowingTests {
         // Lemmy and Friendica send the whole post, which proves nothing.
         for object in ["\"\(id)\"", #"{"id":"\#(id)","type":"Note","content":"forged"}"#] {
             let result = try send(activity("Announce", object), following, web)
-            guard case .boostNote(let fetched)? = result.act?.deed else {
+            guard case .boostNote(let fetched)? = result.verified?.kind else {
                 Issue.record("\(result)")
                 return
             }
             #expect(fetched.note.message == "Tea" && fetched.author.name == "carol@c.example" && result.fetches == 3)
-            #expect(result.act?.person.name == Self.bea.name)
+            #expect(result.verified?.person.name == Self.bea.name)
         }
         var state = following
         state.posts[id] = KnownPost(id: 3, author: carol.name, isForAll: true)
@@ -122,7 +122,7 @@ struct FollowingTests {
     @Test("a boost that is undone before its post is fetched leaves a mark")
     func undoneBoosts() throws {
         let boost = activity("Announce", "\"https://c.example/p/1\"")
-        guard case .undo(.boost(let post), let id)? = try send(activity("Undo", boost), following).act?.deed else {
+        guard case .undo(.boost(let post), let id)? = try send(activity("Undo", boost), following).verified?.kind else {
             Issue.record("no undo")
             return
         }
@@ -143,7 +143,7 @@ struct FollowingTests {
             "\"\(follow(8))\"", #"{"id":"\#(follow(8))"}"#,
         ]
         for shape in shapes {
-            guard case .accept("ada")? = try send(activity("Accept", shape), following).act?.deed else {
+            guard case .accept("ada")? = try send(activity("Accept", shape), following).verified?.kind else {
                 Issue.record("\(shape)")
                 continue
             }
@@ -184,12 +184,12 @@ struct FollowingTests {
         #expect(refused.summary == "202" && refused.fetches == 1)
         new.aliases = [Self.bea.id]
         web.add(new)
-        guard case .move(.elsewhere(let found))? = try send(move(to: new.id), following, web).act?.deed else {
+        guard case .move(.remote(let found))? = try send(move(to: new.id), following, web).verified?.kind else {
             Issue.record("no move")
             return
         }
         #expect(found.name == "bea@new.example" && found.aliases == [Self.bea.id])
-        #expect(try send(move(to: new.id), following, web).act?.person.successor == new.id)
+        #expect(try send(move(to: new.id), following, web).verified?.person.successor == new.id)
         web.pages[new.id] = .silence
         #expect(try send(move(to: new.id), following, web).summary == "503")
         // Nobody can move others, and nobody here follows a stranger.
@@ -202,7 +202,7 @@ struct FollowingTests {
         var state = following
         #expect(try send(move(to: Self.ada), state).summary == "202")
         state.aliases["ada"] = [Self.bea.id]
-        guard case .move(.here("ada"))? = try send(move(to: Self.ada), state).act?.deed else {
+        guard case .move(.local("ada"))? = try send(move(to: Self.ada), state).verified?.kind else {
             Issue.record("no move")
             return
         }
@@ -227,13 +227,13 @@ struct FollowingTests {
         ]
         for shape in shapes {
             let result = try report(shape)
-            guard case .report(let report)? = result.act?.deed else {
+            guard case .report(let report)? = result.verified?.kind else {
                 Issue.record("\(result)")
                 continue
             }
             #expect(report.people == ["ada"] && report.comment == "spam" && result.fetches == 2)
             #expect(report.posts.map(\.id) == (shape.contains(post) ? [7] : []))
-            #expect(result.act?.person.name == "b.example@b.example")
+            #expect(result.verified?.person.name == "b.example@b.example")
         }
         #expect(try report(#"["https://c.example/carol","https://a.example/users/nobody"]"#).fetches == 0)
     }

@@ -52,38 +52,38 @@ struct InboxRequestTests {
         web.add(Self.bea)
         let follow = activity("Follow", "\"\(Self.ada)\"")
         let result = try send(follow, TestState(), web)
-        let act = try #require(result.act)
-        guard case .follow("ada") = act.deed else { throw Unexpected(act) }
-        #expect(act.person.name == "bea@b.example" && act.person.key == Self.bea.key && result.fetches == 2)
-        #expect(act.id == "https://b.example/bea/Follow/1" && act.digest == Sodium.SHA256.hash(follow))
+        let verified = try #require(result.verified)
+        guard case .follow("ada") = verified.kind else { throw Unexpected(verified) }
+        #expect(verified.person.name == "bea@b.example" && verified.person.key == Self.bea.key && result.fetches == 2)
+        #expect(verified.id == "https://b.example/bea/Follow/1" && verified.digest == Sodium.SHA256.hash(follow))
         #expect(try send(follow, acquainted).fetches == 0)
     }
 
     @Test("posts, reactions, changes and deletions by people who are known need no fetch")
-    func deeds() throws {
-        func deed(_ activity: String) throws -> String {
+    func kinds() throws {
+        func kind(_ activity: String) throws -> String {
             let result = try send(activity, acquainted)
             #expect(result.fetches == 0)
-            return result.act.map { "\($0.deed)".prefix { $0 != "(" }.lowercased() } ?? "\(result.status)"
+            return result.verified.map { "\($0.kind)".prefix { $0 != "(" }.lowercased() } ?? "\(result.status)"
         }
         let (post, own) = (#""https://a.example/posts/7""#, "https://b.example/p/2")
-        #expect(try deed(activity("Create", note(Self.reply))) == "post")
-        #expect(try deed(activity("Create", note(#","cc":"\#(Self.ada)""#))) == "post")
-        #expect(try deed(activity("Create", note(#","inReplyTo":"\#(own)""#))) == "post")
-        #expect(try deed(activity("Update", note("", id: own))) == "edit")
-        #expect(try deed(activity("Delete", #"{"id":"\#(own)","type":"Tombstone"}"#)) == "delete")
+        #expect(try kind(activity("Create", note(Self.reply))) == "post")
+        #expect(try kind(activity("Create", note(#","cc":"\#(Self.ada)""#))) == "post")
+        #expect(try kind(activity("Create", note(#","inReplyTo":"\#(own)""#))) == "post")
+        #expect(try kind(activity("Update", note("", id: own))) == "edit")
+        #expect(try kind(activity("Delete", #"{"id":"\#(own)","type":"Tombstone"}"#)) == "delete")
         // The deletion may be faster than the post.
-        #expect(try deed(activity("Delete", "\"https://b.example/p/3\"")) == "delete")
-        #expect(try deed(activity("Like", post)) == "like" && deed(activity("Announce", post)) == "boost")
-        #expect(try deed(activity("Block", "\"\(Self.ada)\"")) == "block")
-        #expect(try deed(activity("Delete", "\"\(Self.bea.id)\"")) == "deleteaccount")
-        #expect(try deed(activity("Undo", activity("Like", post))) == "undo")
-        #expect(try deed(activity("Undo", #"{"type":"Follow","object":"\#(Self.ada)"}"#)) == "undo")
+        #expect(try kind(activity("Delete", "\"https://b.example/p/3\"")) == "delete")
+        #expect(try kind(activity("Like", post)) == "like" && kind(activity("Announce", post)) == "boost")
+        #expect(try kind(activity("Block", "\"\(Self.ada)\"")) == "block")
+        #expect(try kind(activity("Delete", "\"\(Self.bea.id)\"")) == "deleteaccount")
+        #expect(try kind(activity("Undo", activity("Like", post))) == "undo")
+        #expect(try kind(activity("Undo", #"{"type":"Follow","object":"\#(Self.ada)"}"#)) == "undo")
         let profile =
             #"{"id":"\#(Self.bea.id)","type":"Person","preferredUsername":"bea","inbox":"https://b.example/i","name":"B"}"#
         let change = try send(activity("Update", profile), acquainted)
-        #expect(change.act?.person.displayName == "B" && change.act?.person.name == "bea@b.example")
-        #expect(change.act?.person.key == Self.bea.key && change.act?.person.keyID == Self.bea.keyID)
+        #expect(change.verified?.person.displayName == "B" && change.verified?.person.name == "bea@b.example")
+        #expect(change.verified?.person.key == Self.bea.key && change.verified?.person.keyID == Self.bea.keyID)
     }
 
     // MARK: - Refused without a fetch
@@ -145,8 +145,8 @@ struct InboxRequestTests {
         #expect(try send(activity("Like", "\"https://a.example/posts/7\""), state).status == 202)
         #expect(try send(activity("Create", note(Self.reply)), state).status == 202)
         let both = Self.reply + #","cc":["https://a.example/users/carl"]"#
-        #expect(try send(activity("Create", note(both)), state).act != nil)
-        #expect(try send(activity("Undo", follow), state).act != nil)
+        #expect(try send(activity("Create", note(both)), state).verified != nil)
+        #expect(try send(activity("Undo", follow), state).verified != nil)
     }
 
     // MARK: - Keys
@@ -173,13 +173,13 @@ struct InboxRequestTests {
         let follow = activity("Follow", "\"\(Self.ada)\"")
         let later = Self.now + FederationLimits.keyMilliseconds
         let result = try send(follow, with: TestKey.ada, at: later, state, web)
-        #expect(result.act?.person.key == changed.key && result.fetches == 1)
+        #expect(result.verified?.person.key == changed.key && result.fetches == 1)
         let nextDay = Self.now + FederationLimits.profileMilliseconds
         let refreshed = try send(follow, at: nextDay, state, web)
-        #expect(refreshed.act?.person.displayName == "New" && refreshed.fetches == 1)
+        #expect(refreshed.verified?.person.displayName == "New" && refreshed.fetches == 1)
         // The old profile is good enough if the server does not answer now.
         web.pages[Self.bea.id] = .silence
-        #expect(try send(follow, at: nextDay, state, web).act?.person == Self.bea)
+        #expect(try send(follow, at: nextDay, state, web).verified?.person == Self.bea)
         state.people = []
         #expect(try send(follow, state, web).status == 503)
     }
@@ -191,7 +191,7 @@ struct InboxRequestTests {
         let deletion = activity("Delete", "\"\(Self.bea.id)\"")
         let later = Self.now + FederationLimits.keyMilliseconds
         let result = try send(deletion, with: TestKey.ada, at: later, acquainted, web)
-        guard case .deleteAccount = result.act?.deed else { throw Unexpected(result) }
+        guard case .deleteAccount = result.verified?.kind else { throw Unexpected(result) }
         #expect(try send(activity("Follow", "\"\(Self.ada)\""), TestState(), web).status == 202)
     }
 
@@ -207,8 +207,8 @@ struct InboxRequestTests {
         #expect(try send(forged, acquainted, web).status == 202)
         web[id] = note(Self.reply + #","summary":"real""#, id: id, by: carol.id)
         let result = try send(forged, acquainted, web)
-        guard case .post(let note, let answered) = result.act?.deed else { throw Unexpected(result) }
-        #expect(note.warning == "real" && answered?.id == 7 && result.act?.person.name == "carol@c.example")
+        guard case .post(let note, let answered) = result.verified?.kind else { throw Unexpected(result) }
+        #expect(note.warning == "real" && answered?.id == 7 && result.verified?.person.name == "carol@c.example")
         #expect(result.fetches == 3)
         // The other server only redirects to this document.
         let copy = try #require(Documents.parse(Array(self.note(Self.reply, id: id, by: carol.id).utf8)))
@@ -229,8 +229,8 @@ struct InboxRequestTests {
         #expect(try send(deletion, state, web).status == 202)
         web.pages[id] = .gone
         let result = try send(deletion, state, web)
-        guard case .delete(id) = result.act?.deed else { throw Unexpected(result) }
-        #expect(result.act?.person == carol)
+        guard case .delete(id) = result.verified?.kind else { throw Unexpected(result) }
+        #expect(result.verified?.person == carol)
     }
 
     @Test("nobody changes or deletes what others wrote on the same server")

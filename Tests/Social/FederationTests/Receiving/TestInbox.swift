@@ -20,13 +20,13 @@ enum TestInbox {
     struct Result {
         /// The status, or 0 if there is something to apply.
         var status = 0
-        var act: VerifiedActivity?
+        var verified: VerifiedActivity?
         var refreshed: RemotePerson?
         var isUncertain = false
         var fetches = 0
 
         /// Such as `post`, or the status.
-        var summary: String { act.map { "\($0.deed)".prefix { $0 != "(" }.lowercased() } ?? "\(status)" }
+        var summary: String { verified.map { "\($0.kind)".prefix { $0 != "(" }.lowercased() } ?? "\(status)" }
     }
 
     /// Sends an activity that a person signs.
@@ -40,17 +40,17 @@ enum TestInbox {
         request.headers += RequestSignature.headers(signing: request, with: key, id: signer.keyID)
         change(&request)
         var (web, result) = (web, Result())
-        var reception = InboxRequest(request, at: site, date: time / 1_000, now: time)
-        var step = reception.begin(state)
+        var inboxRequest = InboxRequest(request, at: site, date: time / 1_000, now: time)
+        var step = inboxRequest.begin(state)
         // The server has caught up with its cluster.
-        if reception.isUncertain { step = reception.begin(state) }
+        if inboxRequest.isUncertain { step = inboxRequest.begin(state) }
         while case .fetch(let fetch) = step {
             result.fetches += 1
-            step = reception.resume(web.get(fetch), state)
+            step = inboxRequest.resume(web.get(fetch), state)
         }
-        (result.refreshed, result.isUncertain) = (reception.refreshed, reception.isUncertain)
+        (result.refreshed, result.isUncertain) = (inboxRequest.refreshed, inboxRequest.isUncertain)
         if case .answer(let status) = step { result.status = status }
-        if case .apply(let act) = step { result.act = act }
+        if case .apply(let verified) = step { result.verified = verified }
         return result
     }
 

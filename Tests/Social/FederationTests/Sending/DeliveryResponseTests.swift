@@ -10,36 +10,36 @@ struct DeliveryResponseTests {
     private static let minute: UInt64 = 60_000
 
     private struct Everybody: Recipients {
-        func hosts(for act: OutboxEntry) -> Set<String> { ["b"] }
-        func isRecipient(_ host: String, of act: OutboxEntry) -> Bool { host == "b" }
+        func hosts(for entry: OutboxEntry) -> Set<String> { ["b"] }
+        func isRecipient(_ host: String, of entry: OutboxEntry) -> Bool { host == "b" }
     }
 
     private func id(_ number: Int) -> UInt64 { Self.start << 16 + UInt64(number) }
 
     /// - person: nil for a post.
-    private func act(_ number: Int, _ action: OutboxEntry.Action = .accept, to person: String?) -> OutboxEntry {
-        var act = OutboxEntry(
+    private func entry(_ number: Int, _ action: OutboxEntry.Action = .accept, to person: String?) -> OutboxEntry {
+        var entry = OutboxEntry(
             person == nil ? .post : action, by: "ada", isByServer: true, id: id(number), object: UInt64(number))
-        act.to = [person].compactMap { $0 }
-        return act
+        entry.to = [person].compactMap { $0 }
+        return entry
     }
 
     private func begin(_ scheduler: inout DeliveryScheduler, at time: UInt64 = start) -> [Int] {
-        scheduler.begin(at: time, Everybody()).map { Int($0.act.id - id(0)) }
+        scheduler.begin(at: time, Everybody()).map { Int($0.entry.id - id(0)) }
     }
 
     /// - status: 0 if the server does not answer.
     private func finish(
         _ scheduler: inout DeliveryScheduler, _ number: Int, _ status: Int = 202, at time: UInt64 = start
     ) {
-        guard let act = scheduler.acts[id(number)] else { return }
-        scheduler.finish(.deliver(act, to: "b"), status == 0 ? .silence : .answered(status: status), at: time)
+        guard let entry = scheduler.entries[id(number)] else { return }
+        scheduler.finish(.deliver(entry, to: "b"), status == 0 ? .silence : .answered(status: status), at: time)
     }
 
     @Test("several people are answered together, and a later post waits for them")
     func together() {
-        let acts = [act(1, to: "x"), act(2, to: "y"), act(3, to: "z"), act(4, to: nil)]
-        var scheduler = DeliveryScheduler(acts, [], [])
+        let entries = [entry(1, to: "x"), entry(2, to: "y"), entry(3, to: "z"), entry(4, to: nil)]
+        var scheduler = DeliveryScheduler(entries, [], [])
         #expect(begin(&scheduler) == [1, 2, 3])
         finish(&scheduler, 2)
         finish(&scheduler, 3, 500)
@@ -60,7 +60,7 @@ struct DeliveryResponseTests {
 
     @Test("two answers to one person keep their order")
     func order() {
-        var scheduler = DeliveryScheduler([act(1, to: "x"), act(2, .reject, to: "x")], [], [])
+        var scheduler = DeliveryScheduler([entry(1, to: "x"), entry(2, .reject, to: "x")], [], [])
         #expect(begin(&scheduler) == [1])
         finish(&scheduler, 1)
         #expect(begin(&scheduler) == [2])
@@ -68,8 +68,8 @@ struct DeliveryResponseTests {
 
     @Test("follows of different people go together, too, and what concerns the same two keeps its order")
     func follows() {
-        let acts = [act(1, .follow, to: "x"), act(2, .undoFollow, to: "y"), act(3, .undoFollow, to: "x")]
-        var scheduler = DeliveryScheduler(acts, [], [])
+        let entries = [entry(1, .follow, to: "x"), entry(2, .undoFollow, to: "y"), entry(3, .undoFollow, to: "x")]
+        var scheduler = DeliveryScheduler(entries, [], [])
         #expect(begin(&scheduler) == [1, 2])
         for number in 1...2 { finish(&scheduler, number) }
         #expect(begin(&scheduler) == [3])
@@ -77,7 +77,7 @@ struct DeliveryResponseTests {
 
     @Test("a thousand people of one server are answered eight at a time")
     func many() {
-        var scheduler = DeliveryScheduler((1...1_000).map { act($0, to: "\($0)") }, [], [])
+        var scheduler = DeliveryScheduler((1...1_000).map { entry($0, to: "\($0)") }, [], [])
         var (rounds, sent) = (0, Set<Int>())
         while case let begun = begin(&scheduler), !begun.isEmpty {
             rounds += 1
@@ -91,7 +91,7 @@ struct DeliveryResponseTests {
 
     @Test("a server that does not answer gets single tries until it does")
     func silence() {
-        var scheduler = DeliveryScheduler((1...20).map { act($0, to: "\($0)") }, [], [])
+        var scheduler = DeliveryScheduler((1...20).map { entry($0, to: "\($0)") }, [], [])
         for number in begin(&scheduler) { finish(&scheduler, number, 0) }
         let later = Self.start + 2 * Self.minute
         #expect(begin(&scheduler, at: later) == [1])

@@ -15,8 +15,8 @@ struct DeliverySchedulerTests {
 
         init(_ names: Set<String>) { self.names = names }
 
-        func hosts(for act: OutboxEntry) -> Set<String> { names }
-        func isRecipient(_ host: String, of act: OutboxEntry) -> Bool {
+        func hosts(for entry: OutboxEntry) -> Set<String> { names }
+        func isRecipient(_ host: String, of entry: OutboxEntry) -> Bool {
             questions += 1
             return names.contains(host)
         }
@@ -24,7 +24,7 @@ struct DeliverySchedulerTests {
 
     private func id(_ number: Int, at time: UInt64 = start) -> UInt64 { time << 16 + UInt64(number) }
 
-    private func act(_ number: Int, _ action: OutboxEntry.Action = .post, of object: Int? = nil) -> OutboxEntry {
+    private func entry(_ number: Int, _ action: OutboxEntry.Action = .post, of object: Int? = nil) -> OutboxEntry {
         OutboxEntry(action, by: "ada", isByServer: true, id: id(number), object: UInt64(object ?? number))
     }
 
@@ -32,7 +32,7 @@ struct DeliverySchedulerTests {
     private func begin(_ scheduler: inout DeliveryScheduler, at time: UInt64, _ to: Everybody) -> [String: [Int]] {
         var begun: [String: [Int]] = [:]
         for task in scheduler.begin(at: time, to) {
-            let number = Int(task.act.id - id(0))
+            let number = Int(task.entry.id - id(0))
             if case .refresh = task { begun[task.host, default: []].append(-number) }
             if case .deliver = task { begun[task.host, default: []].append(number) }
         }
@@ -42,8 +42,8 @@ struct DeliverySchedulerTests {
     private func finish(
         _ scheduler: inout DeliveryScheduler, _ number: Int, _ host: String, _ status: Int, at time: UInt64 = start
     ) {
-        let act = scheduler.acts[id(number)] ?? act(number)
-        scheduler.finish(.deliver(act, to: host), status == 0 ? .silence : .answered(status: status), at: time)
+        let entry = scheduler.entries[id(number)] ?? entry(number)
+        scheduler.finish(.deliver(entry, to: host), status == 0 ? .silence : .answered(status: status), at: time)
     }
 
     /// What the space has after the steps.
@@ -94,25 +94,25 @@ struct DeliverySchedulerTests {
     @Test("each server gets its acts one at a time, in their order")
     func order() {
         let to = Everybody(["b", "c"])
-        var scheduler = DeliveryScheduler([act(2), act(1)], [], [])
+        var scheduler = DeliveryScheduler([entry(2), entry(1)], [], [])
         #expect(scheduler.nextTime(to) == 0)
         #expect(begin(&scheduler, at: Self.start, to) == ["b": [1], "c": [1]])
         #expect(begin(&scheduler, at: Self.start, to).isEmpty)
-        scheduler.add(act(3))
-        scheduler.add(act(3))
+        scheduler.add(entry(3))
+        scheduler.add(entry(3))
         finish(&scheduler, 1, "c", 202)
         #expect(begin(&scheduler, at: Self.start, to) == ["c": [2]])
         finish(&scheduler, 2, "c", 400)
         finish(&scheduler, 1, "b", 200)
         #expect(begin(&scheduler, at: Self.start, to) == ["b": [2], "c": [3]])
-        scheduler.finish(.deliver(act(2), to: "b"), .nothing, at: Self.start)
+        scheduler.finish(.deliver(entry(2), to: "b"), .nothing, at: Self.start)
         #expect(begin(&scheduler, at: Self.start, to) == ["b": [3]])
     }
 
     @Test("if all servers have everything, one record says so")
     func records() {
         let to = Everybody(["b", "c"])
-        var (scheduler, space) = (DeliveryScheduler([act(1)], [], []), Space())
+        var (scheduler, space) = (DeliveryScheduler([entry(1)], [], []), Space())
         _ = begin(&scheduler, at: Self.start, to)
         record(&scheduler, &space)
         #expect(space.writes == 0)
@@ -126,16 +126,16 @@ struct DeliverySchedulerTests {
         record(&scheduler, &space)
         #expect(scheduler.nextTime(to) == nil && space.writes == 2)
         space.apply(scheduler.settle(to))
-        #expect(space.settled == SettledRecord(act: id(1), nextTry: 0) && space.hosts.count == 1)
+        #expect(space.settled == SettledRecord(entry: id(1), nextTry: 0) && space.hosts.count == 1)
         // The next courier has nothing to do, and does not even ask who the recipients were.
-        var next = DeliveryScheduler([act(1)], space.hosts, space.late)
+        var next = DeliveryScheduler([entry(1)], space.hosts, space.late)
         #expect(begin(&next, at: Self.start, to).isEmpty && to.questions == 0)
     }
 
     @Test("a write that failed is repeated, with what is new")
     func failedWrites() {
         let to = Everybody(["b", "c"])
-        var (scheduler, space) = (DeliveryScheduler([act(1), act(2)], [], []), Space())
+        var (scheduler, space) = (DeliveryScheduler([entry(1), entry(2)], [], []), Space())
         _ = begin(&scheduler, at: Self.start, to)
         finish(&scheduler, 1, "b", 202)
         // The first write is done, but the answer is lost.
@@ -153,7 +153,7 @@ struct DeliverySchedulerTests {
     @Test("a server that does not answer is tried at longer and longer intervals, and then gets everything")
     func silence() {
         let to = Everybody(["b"])
-        var (scheduler, space, now) = (DeliveryScheduler([act(1)], [], []), Space(), Self.start)
+        var (scheduler, space, now) = (DeliveryScheduler([entry(1)], [], []), Space(), Self.start)
         var pauses: [Double] = []
         for _ in 1...10 {
             #expect(begin(&scheduler, at: now, to) == ["b": [1]])
@@ -168,7 +168,7 @@ struct DeliverySchedulerTests {
         for (pause, expected) in zip(pauses, [1.0, 3, 9, 27, 81, 243, 360, 360, 360, 360]) {
             #expect((0.79...1.21).contains(pause / expected), "\(pauses)")
         }
-        for number in 2...200 { scheduler.add(act(number)) }
+        for number in 2...200 { scheduler.add(entry(number)) }
         #expect(scheduler.hosts["b"]?.queue == [id(1)])
         for number in 1...200 {
             #expect(begin(&scheduler, at: now, to) == ["b": [number]])
@@ -176,7 +176,7 @@ struct DeliverySchedulerTests {
             if number == 100 {
                 // Another server goes on from here.
                 record(&scheduler, &space, at: now)
-                scheduler = DeliveryScheduler((1...200).map { act($0) }, space.hosts, space.late)
+                scheduler = DeliveryScheduler((1...200).map { entry($0) }, space.hosts, space.late)
             }
         }
         #expect(begin(&scheduler, at: now, to).isEmpty)
@@ -195,11 +195,11 @@ struct DeliverySchedulerTests {
     @Test("a silent server that sends something is tried at once, but not more than once a minute")
     func heard() {
         let to = Everybody(["b"])
-        var (scheduler, space) = (DeliveryScheduler([act(1)], [], []), Space())
+        var (scheduler, space) = (DeliveryScheduler([entry(1)], [], []), Space())
         _ = begin(&scheduler, at: Self.start, to)
         finish(&scheduler, 1, "b", 0)
         record(&scheduler, &space)
-        var other = DeliveryScheduler([act(1)], space.hosts, [])
+        var other = DeliveryScheduler([entry(1)], space.hosts, [])
         #expect(begin(&other, at: Self.start + 1, to).isEmpty)
         other.hear(from: "b")
         #expect(begin(&other, at: Self.start + 1, to) == ["b": [1]])
@@ -217,11 +217,11 @@ struct DeliverySchedulerTests {
     @Test("1,000 silent servers need no memory and no question for each act")
     func manySilent() {
         let to = Everybody(Set((1...1_000).map { "dead\($0)" }))
-        var scheduler = DeliveryScheduler([act(1)], [], [])
+        var scheduler = DeliveryScheduler([entry(1)], [], [])
         for host in begin(&scheduler, at: Self.start, to).keys.sorted() { finish(&scheduler, 1, host, 0) }
         _ = begin(&scheduler, at: Self.start, to)
         for number in 2...300 {
-            scheduler.add(act(number))
+            scheduler.add(entry(number))
             #expect(begin(&scheduler, at: Self.start, to).isEmpty)
         }
         #expect(scheduler.hosts.values.allSatisfy { $0.queue.count == 1 } && to.questions == 0)
@@ -238,17 +238,17 @@ struct DeliverySchedulerTests {
     @Test("an act that a server refuses for now is retried separately, with later ones about the same post")
     func late() throws {
         let to = Everybody(["b"])
-        let acts = [act(1), act(2, .edit, of: 1), act(3), act(4, .delete, of: 1)]
-        var (scheduler, space) = (DeliveryScheduler(acts, [], []), Space())
+        let entries = [entry(1), entry(2, .edit, of: 1), entry(3), entry(4, .delete, of: 1)]
+        var (scheduler, space) = (DeliveryScheduler(entries, [], []), Space())
         #expect(begin(&scheduler, at: Self.start, to) == ["b": [1]])
         finish(&scheduler, 1, "b", 500)
         #expect(begin(&scheduler, at: Self.start, to) == ["b": [3]])
         finish(&scheduler, 3, "b", 202)
         #expect(begin(&scheduler, at: Self.start, to).isEmpty)
         record(&scheduler, &space)
-        #expect(space.late.map(\.act) == [1, 2, 4].map { id($0) } && space.hosts.map(\.host) == [HostRecord.others])
+        #expect(space.late.map(\.entry) == [1, 2, 4].map { id($0) } && space.hosts.map(\.host) == [HostRecord.others])
         // Another server goes on.
-        scheduler = DeliveryScheduler(acts, space.hosts, space.late)
+        scheduler = DeliveryScheduler(entries, space.hosts, space.late)
         #expect(begin(&scheduler, at: Self.start, to).isEmpty)
         var now = try #require(scheduler.nextDue)
         #expect(now <= Self.start + Self.minute * 5 / 4 && begin(&scheduler, at: now, to) == ["b": [1]])
@@ -266,7 +266,7 @@ struct DeliverySchedulerTests {
     @Test("behind a proxy, a server that is down gets its acts in order later, and none stops the others for ever")
     func downBehindProxy() {
         let to = Everybody(["b"])
-        var (scheduler, now) = (DeliveryScheduler([act(1), act(2)], [], []), Self.start)
+        var (scheduler, now) = (DeliveryScheduler([entry(1), entry(2)], [], []), Self.start)
         for _ in 1...6 {
             #expect(begin(&scheduler, at: now, to) == ["b": [1]])
             finish(&scheduler, 1, "b", 502, at: now)
@@ -287,7 +287,7 @@ struct DeliverySchedulerTests {
     func refusing() {
         let to = Everybody(["b"])
         let count = FederationLimits.latePerHost + 1
-        var scheduler = DeliveryScheduler((1...count + 1).map { act($0) }, [], [])
+        var scheduler = DeliveryScheduler((1...count + 1).map { entry($0) }, [], [])
         for number in 1...count {
             #expect(begin(&scheduler, at: Self.start, to) == ["b": [number]])
             finish(&scheduler, number, "b", 500)
@@ -299,15 +299,15 @@ struct DeliverySchedulerTests {
     @Test("if an inbox has moved, the people are fetched again, once")
     func moved() {
         let to = Everybody(["b"])
-        var scheduler = DeliveryScheduler([act(1), act(2)], [], [])
+        var scheduler = DeliveryScheduler([entry(1), entry(2)], [], [])
         _ = begin(&scheduler, at: Self.start, to)
         finish(&scheduler, 1, "b", 404)
         #expect(begin(&scheduler, at: Self.start, to) == ["b": [-1]])
-        scheduler.finish(.refresh(act(1), at: "b"), .silence, at: Self.start)
+        scheduler.finish(.refresh(entry(1), at: "b"), .silence, at: Self.start)
         #expect(begin(&scheduler, at: Self.start, to).isEmpty)
         let later = Self.start + 2 * Self.minute
         #expect(begin(&scheduler, at: later, to) == ["b": [-1]])
-        scheduler.finish(.refresh(act(1), at: "b"), .refreshed, at: later)
+        scheduler.finish(.refresh(entry(1), at: "b"), .refreshed, at: later)
         #expect(begin(&scheduler, at: later, to) == ["b": [1]])
         finish(&scheduler, 1, "b", 410, at: later)
         #expect(begin(&scheduler, at: later, to) == ["b": [2]])
@@ -318,7 +318,7 @@ struct DeliverySchedulerTests {
     @Test("a deletion is sent after a minute, unless it is undone")
     func deletions() {
         let to = Everybody(["b"])
-        var scheduler = DeliveryScheduler([act(1, .deleting, of: 7), act(2, .deleting, of: 8)], [], [])
+        var scheduler = DeliveryScheduler([entry(1, .deleting, of: 7), entry(2, .deleting, of: 8)], [], [])
         #expect(begin(&scheduler, at: Self.start, to).isEmpty && scheduler.record(at: Self.start).isEmpty)
         #expect(scheduler.nextTime(to) == Self.start + Self.minute)
         scheduler.remove(id(2))
@@ -335,7 +335,7 @@ struct DeliverySchedulerTests {
         // A wrong clock may have moved ids ahead, and a new sender may find a deletion before its position.
         var position = HostRecord(host: HostRecord.others)
         position.sent = id(9)
-        var next = DeliveryScheduler([act(1, .deleting, of: 7)], [position], [])
+        var next = DeliveryScheduler([entry(1, .deleting, of: 7)], [position], [])
         _ = begin(&next, at: Self.start - 1_000_000, to)
         #expect(next.nextDue == Self.start - 1_000_000 + Self.minute)
     }
@@ -343,22 +343,22 @@ struct DeliverySchedulerTests {
     @Test("a person's acts are limited, but not those by servers")
     func limit() {
         let to = Everybody(["b"])
-        var acts = (1...700).map { act($0) }
-        for place in acts.indices where place % 100 != 0 { acts[place].isByServer = false }
-        let scheduler = DeliveryScheduler(acts, [], [])
-        let kept = acts.filter { scheduler.acts[$0.id] != nil }
-        #expect(kept.count == FederationLimits.actsPerHour + 7 && kept.last?.isByServer == true)
+        var entries = (1...700).map { entry($0) }
+        for place in entries.indices where place % 100 != 0 { entries[place].isByServer = false }
+        let scheduler = DeliveryScheduler(entries, [], [])
+        let kept = entries.filter { scheduler.entries[$0.id] != nil }
+        #expect(kept.count == FederationLimits.entriesPerHour + 7 && kept.last?.isByServer == true)
         // People bring lists of those whom they follow.
-        for place in acts.indices { (acts[place].isByServer, acts[place].action) = (false, .follow) }
-        let follows = DeliveryScheduler(acts, [], [])
-        #expect(acts.allSatisfy { follows.acts[$0.id] != nil })
+        for place in entries.indices { (entries[place].isByServer, entries[place].action) = (false, .follow) }
+        let follows = DeliveryScheduler(entries, [], [])
+        #expect(entries.allSatisfy { follows.entries[$0.id] != nil })
         _ = to
     }
 
     @Test("an act whose lease has ended is left out")
     func removed() {
         let to = Everybody(["b"])
-        var scheduler = DeliveryScheduler((1...3).map { act($0) }, [], [])
+        var scheduler = DeliveryScheduler((1...3).map { entry($0) }, [], [])
         _ = begin(&scheduler, at: Self.start, to)
         scheduler.remove(id(1))
         scheduler.remove(id(2))

@@ -10,8 +10,8 @@ extension FederatedGateway {
 
     func post(_ number: Int) {
         let post = Transaction.Step.write([.string("post"), .id(UInt64(number)), .string("live")], to: "blog")
-        let act = OutboxEntry(.post, by: site.person)
-        guard site.world.mutation == .actApart else { return run(always([post, act.step(object: .id(ofStep: 1))])) }
+        let entry = OutboxEntry(.post, by: site.person)
+        guard site.world.mutation == .entryApart else { return run(always([post, entry.step(object: .id(ofStep: 1))])) }
         run(always([post])) { [self] reply in
             guard case .statement(_, let results) = reply, case .written(let id, _)? = results.last else { return }
             run(always([OutboxEntry(.post, by: site.person, object: id.rawValue).step()]))
@@ -43,12 +43,12 @@ extension FederatedGateway {
     }
 
     func delete(_ number: Int) {
-        let act = OutboxEntry(.deleting, by: site.person, isByServer: true)
+        let entry = OutboxEntry(.deleting, by: site.person, isByServer: true)
         run(
             Transaction([
                 .init(
                     .read(space: "blog", template(number, "live")),
-                    [.replace(step: 0, fields(number, "deleted")), act.step(object: .id(ofStep: 0))])
+                    [.replace(step: 0, fields(number, "deleted")), entry.step(object: .id(ofStep: 0))])
             ]))
     }
 
@@ -71,23 +71,23 @@ extension FederatedGateway {
     // MARK: - Boosts
 
     func boost(_ number: Int) {
-        var act = OutboxEntry(.boost, by: site.person)
-        act.post = UInt64(number)
+        var entry = OutboxEntry(.boost, by: site.person)
+        entry.post = UInt64(number)
         let boost = SiteTuples.boost(number)
         run(
             always([
                 .absent(space: SiteTuples.boosts, .init(boost)),
                 .write([.string("boost"), .id(UInt64(number))], to: SiteTuples.boosts),
-                act.step(object: .id(ofStep: 2)),
+                entry.step(object: .id(ofStep: 2)),
             ]))
     }
 
     func undoBoost(_ number: Int) {
-        var act = OutboxEntry(.undoBoost, by: site.person)
-        act.post = UInt64(number)
+        var entry = OutboxEntry(.undoBoost, by: site.person)
+        entry.post = UInt64(number)
         run(
             always([
-                .take(space: SiteTuples.boosts, .init(SiteTuples.boost(number))), act.step(object: .id(ofStep: 1)),
+                .take(space: SiteTuples.boosts, .init(SiteTuples.boost(number))), entry.step(object: .id(ofStep: 1)),
             ]))
     }
 
@@ -95,9 +95,9 @@ extension FederatedGateway {
 
     /// An act that only the person of the other site learns of.
     private func personal(_ action: OutboxEntry.Action, uri: String? = nil) -> OutboxEntry {
-        var act = OutboxEntry(action, by: site.person, isByServer: true)
-        (act.to, act.uri) = ([site.other.fullName], uri)
-        return act
+        var entry = OutboxEntry(action, by: site.person, isByServer: true)
+        (entry.to, entry.uri) = ([site.other.fullName], uri)
+        return entry
     }
 
     func follow() {

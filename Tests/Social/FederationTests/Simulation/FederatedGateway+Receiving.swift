@@ -27,19 +27,19 @@ extension FederatedGateway {
         let known = GatewayState(gateway: self)
         let interpreter = Interpreter(site: site.address, known: known, isCurrent: tries > 0)
         guard let person = known.person(id: activity.actor) else { return answer(202) }
-        let deed: VerifiedActivity.Deed
-        switch interpreter.meaning(of: activity, by: person, isForwarded: false) {
-        case .deed(let found): deed = found
-        case .object(let id): deed = .boostNote(FetchedNote(FederatedWorld.note(id), by: FederatedWorld.carl))
+        let kind: VerifiedActivity.Kind
+        switch interpreter.effect(of: activity, by: person, isForwarded: false) {
+        case .apply(let found): kind = found
+        case .object(let id): kind = .boostNote(FetchedNote(FederatedWorld.note(id), by: FederatedWorld.carl))
         case .successor: return answer(202)
         case .nothing:
             // Another server may know more: see `InboxRequest.isUncertain`.
             guard tries == 0 else { return answer(202) }
             return catchUp { self.apply(activity, digest, tries: 1, until: end, answer) }
         }
-        let act = VerifiedActivity(deed, by: person, id: activity.id, digest: digest)
-        if applyWithFault(act, answer) { return }
-        guard let transaction = transaction(for: act) else { return answer(202) }
+        let verified = VerifiedActivity(kind, by: person, id: activity.id, digest: digest)
+        if applyWithFault(verified, answer) { return }
+        guard let transaction = transaction(for: verified) else { return answer(202) }
         run(transaction) { [self] reply in
             switch reply {
             case .statement: answer(202)
@@ -61,24 +61,24 @@ extension FederatedGateway {
     // MARK: - Effects
 
     /// - Returns: nil if the act has no effect.
-    private func transaction(for act: VerifiedActivity) -> Transaction? {
-        let (name, relations) = (act.person.name, SiteTuples.relations)
-        switch act.deed {
+    private func transaction(for verified: VerifiedActivity) -> Transaction? {
+        let (name, relations) = (verified.person.name, SiteTuples.relations)
+        switch verified.kind {
         case .post(let note, _):
-            return SeenActivity.apply([post(note)], once: act.digest, id: act.undoableID)
+            return SeenActivity.apply([post(note)], once: verified.digest, id: verified.undoableID)
         case .delete(let uri):
             return SeenActivity.undo(
-                .take(space: "limited", .init(SiteTuples.post(uri))), [], once: act.digest, id: uri)
+                .take(space: "limited", .init(SiteTuples.post(uri))), [], once: verified.digest, id: uri)
         case .follow(let followed):
-            return SeenActivity.apply(follow(followed, by: name, act), once: act.digest, id: act.id)
+            return SeenActivity.apply(follow(followed, by: name, verified), once: verified.digest, id: verified.id)
         case .undo(.follow(let followed), let id):
             let record = Transaction.Step.takeIfAny(
                 space: FederationSpaces.people, .init(RemoteFollow.template(of: followed, by: name)))
             let follow = Transaction.Guard.take(space: relations, .init(SiteTuples.follow(name, followed)))
-            return SeenActivity.undo(follow, [record], once: act.digest, id: id)
+            return SeenActivity.undo(follow, [record], once: verified.digest, id: id)
         case .accept(let own), .reject(let own):
-            guard let steps = end(own, name, act) else { return nil }
-            return SeenActivity.apply(steps, once: act.digest, id: act.id)
+            guard let steps = end(own, name, verified) else { return nil }
+            return SeenActivity.apply(steps, once: verified.digest, id: verified.id)
         case .boostNote(let fetched):
             let uri = fetched.note.id
             let steps: [Transaction.Step] = [
@@ -87,7 +87,7 @@ extension FederatedGateway {
                     space: relations,
                     .init([.value(.string("boosted")), .value(.string(name)), .id(ofStep: 2)]), lease: .forever),
             ]
-            return SeenActivity.apply(steps, once: act.digest, id: act.id)
+            return SeenActivity.apply(steps, once: verified.digest, id: verified.id)
         case .boost(let post):
             let boosted = SiteTuples.boosted(by: name, post.id)
             // The person may have boosted it before, and taken that back while nobody here followed.
@@ -96,10 +96,10 @@ extension FederatedGateway {
             let steps: [Transaction.Step] =
                 isPresent
                 ? [.read(space: relations, .init(boosted))] : [.absent(space: relations, .init(boosted)), new]
-            return SeenActivity.apply(steps, once: act.digest, id: act.id)
+            return SeenActivity.apply(steps, once: verified.digest, id: verified.id)
         case .undo(.boost(let post), let id):
             let boosted = Transaction.Guard.take(space: relations, .init(SiteTuples.boosted(by: name, post.id)))
-            return SeenActivity.undo(boosted, [], once: act.digest, id: id)
+            return SeenActivity.undo(boosted, [], once: verified.digest, id: id)
         default: return nil
         }
     }
@@ -108,12 +108,12 @@ extension FederatedGateway {
         .write([.string("post"), .string(note.id), .string(note.message)], to: "limited")
     }
 
-    private func follow(_ followed: String, by name: String, _ act: VerifiedActivity) -> [Transaction.Step] {
-        let (fact, record) = (SiteTuples.follow(name, followed), RemoteFollow(of: followed, by: name, id: act.id))
+    private func follow(_ followed: String, by name: String, _ verified: VerifiedActivity) -> [Transaction.Step] {
+        let (fact, record) = (SiteTuples.follow(name, followed), RemoteFollow(of: followed, by: name, id: verified.id))
         let isKnown = !tuples(SiteTuples.relations, fact).isEmpty
         let fields: [Value] = ["follow", name, followed].map { .string($0) } + [.id(UInt64(site.nextNumber()))]
         var accept = OutboxEntry(.accept, by: followed, isByServer: true)
-        (accept.to, accept.uri) = ([name], act.id)
+        (accept.to, accept.uri) = ([name], verified.id)
         var steps: [Transaction.Step] = []
         if isKnown {
             steps.append(.read(space: SiteTuples.relations, .init(fact)))
@@ -130,14 +130,14 @@ extension FederatedGateway {
     }
 
     /// The other person has accepted the follow of the person here, or refuses it.
-    private func end(_ own: String, _ other: String, _ act: VerifiedActivity) -> [Transaction.Step]? {
+    private func end(_ own: String, _ other: String, _ verified: VerifiedActivity) -> [Transaction.Step]? {
         guard let follow = tuples(SiteTuples.relations, SiteTuples.follow(own, other)).first else { return nil }
         let record = Transaction.Step.takeIfAny(
             space: FederationSpaces.people, .init(RemoteFollow.template(of: other, by: own)))
-        guard case .accept = act.deed else {
+        guard case .accept = verified.kind else {
             return [.take(space: SiteTuples.relations, follow.exactly), record]
         }
-        let agreed = RemoteFollow(of: other, by: own, id: act.id)
+        let agreed = RemoteFollow(of: other, by: own, id: verified.id)
         return [
             .read(space: SiteTuples.relations, follow.exactly), record,
             .write(agreed.fields, to: FederationSpaces.people),
@@ -150,10 +150,10 @@ extension FederatedGateway {
     private static let pause: UInt64 = 5_000
 
     /// - Returns: whether the act was applied by a planted fault.
-    private func applyWithFault(_ act: VerifiedActivity, _ answer: @escaping (Int) -> Void) -> Bool {
-        switch (site.world.mutation, act.deed) {
+    private func applyWithFault(_ verified: VerifiedActivity, _ answer: @escaping (Int) -> Void) -> Bool {
+        switch (site.world.mutation, verified.kind) {
         case (.markApart, .post(let note, _)):
-            run(SeenActivity.apply([], once: act.digest, id: act.undoableID)) { [self] reply in
+            run(SeenActivity.apply([], once: verified.digest, id: verified.undoableID)) { [self] reply in
                 guard case .statement = reply else { return answer(202) }
                 postpone(by: Self.pause) { [self] in
                     run(Transaction([.init(.always, [post(note)])])) { _ in answer(202) }
@@ -162,9 +162,9 @@ extension FederatedGateway {
             return true
         case (.acceptApart, .follow(let followed)):
             var accept = OutboxEntry(.accept, by: followed, isByServer: true)
-            (accept.to, accept.uri) = ([act.person.name], act.id)
-            let steps = follow(followed, by: act.person.name, act)
-            run(SeenActivity.apply(steps, once: act.digest, id: act.id)) { [self] reply in
+            (accept.to, accept.uri) = ([verified.person.name], verified.id)
+            let steps = follow(followed, by: verified.person.name, verified)
+            run(SeenActivity.apply(steps, once: verified.digest, id: verified.id)) { [self] reply in
                 answer(202)
                 guard case .statement = reply else { return }
                 postpone(by: Self.pause) { self.run(Transaction([.init(.always, [accept.step()])])) }

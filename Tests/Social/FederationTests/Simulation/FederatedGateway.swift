@@ -94,7 +94,7 @@ final class FederatedGateway {
         }
         let newest = tuples(FederationSpaces.out, OutboxEntry.template).last?.id.rawValue ?? 0
         let isDue = settled.map { $0.nextTry != 0 && $0.nextTry <= now } ?? false
-        return newest > settled?.act ?? 0 || isDue || !tuples(FederationSpaces.hosts, HeardRecord.template).isEmpty
+        return newest > settled?.entry ?? 0 || isDue || !tuples(FederationSpaces.hosts, HeardRecord.template).isEmpty
     }
 
     private func claim() {

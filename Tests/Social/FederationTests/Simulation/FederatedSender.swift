@@ -34,10 +34,10 @@ final class FederatedSender: Recipients {
 
     init(_ claim: Claim, at gateway: FederatedGateway) {
         (self.claim, self.gateway, lastRecord) = (claim, gateway, gateway.site.time)
-        let acts = gateway.tuples(FederationSpaces.out, OutboxEntry.template).compactMap { OutboxEntry($0) }
-        (known, newest) = (Set(acts.map(\.id)), acts.last?.id ?? 0)
+        let entries = gateway.tuples(FederationSpaces.out, OutboxEntry.template).compactMap { OutboxEntry($0) }
+        (known, newest) = (Set(entries.map(\.id)), entries.last?.id ?? 0)
         scheduler = DeliveryScheduler(
-            acts,
+            entries,
             gateway.tuples(FederationSpaces.hosts, HostRecord.template()).compactMap { HostRecord($0.tuple.fields) },
             gateway.tuples(FederationSpaces.hosts, LateRecord.template).compactMap { LateRecord($0.tuple.fields) })
     }
@@ -47,14 +47,14 @@ final class FederatedSender: Recipients {
         return site.world.profile.hasDeadServer ? [other, FederatedWorld.deadHost] : [other]
     }
 
-    func hosts(for act: OutboxEntry) -> Set<String> { others.filter { isRecipient($0, of: act) } }
+    func hosts(for entry: OutboxEntry) -> Set<String> { others.filter { isRecipient($0, of: entry) } }
 
-    func isRecipient(_ host: String, of act: OutboxEntry) -> Bool {
+    func isRecipient(_ host: String, of entry: OutboxEntry) -> Bool {
         // The dead server shall have as much to receive as possible.
         guard host == site.other.name else { return others.contains(host) }
-        switch act.action {
-        case .post: return isForAll(act.object) || isFollowed(before: act)
-        case .boost, .undoBoost: return isFollowed(before: act)
+        switch entry.action {
+        case .post: return isForAll(entry.object) || isFollowed(before: entry)
+        case .boost, .undoBoost: return isFollowed(before: entry)
         default: return true
         }
     }
@@ -64,9 +64,9 @@ final class FederatedSender: Recipients {
         return gateway.tuples(SiteTuples.audiences, Template([.literal(.id(number)), .any])).isEmpty
     }
 
-    private func isFollowed(before act: OutboxEntry) -> Bool {
+    private func isFollowed(before entry: OutboxEntry) -> Bool {
         let follow = SiteTuples.follow(site.other.fullName, site.person)
-        return gateway.tuples(SiteTuples.relations, follow).first.map { $0.id.rawValue < act.id } ?? false
+        return gateway.tuples(SiteTuples.relations, follow).first.map { $0.id.rawValue < entry.id } ?? false
     }
 
     private func number(of post: UInt64) -> UInt64? { self.post(post)?.tuple.fields[1].id }
@@ -89,15 +89,15 @@ final class FederatedSender: Recipients {
     }
 
     private func followNews() {
-        let acts = gateway.tuples(FederationSpaces.out, OutboxEntry.template)
-        for act in acts.compactMap({ OutboxEntry($0) }) where act.id > newest {
-            scheduler.add(act)
-            known.insert(act.id)
+        let entries = gateway.tuples(FederationSpaces.out, OutboxEntry.template)
+        for entry in entries.compactMap({ OutboxEntry($0) }) where entry.id > newest {
+            scheduler.add(entry)
+            known.insert(entry.id)
         }
-        newest = max(newest, acts.last?.id.rawValue ?? 0)
-        for act in known.subtracting(acts.map(\.id.rawValue)).sorted() {
-            scheduler.remove(act)
-            known.remove(act)
+        newest = max(newest, entries.last?.id.rawValue ?? 0)
+        for entry in known.subtracting(entries.map(\.id.rawValue)).sorted() {
+            scheduler.remove(entry)
+            known.remove(entry)
         }
         for heard in gateway.tuples(FederationSpaces.hosts, HeardRecord.template) {
             if let host = HeardRecord(heard.tuple.fields)?.host { scheduler.hear(from: host) }
@@ -108,27 +108,27 @@ final class FederatedSender: Recipients {
         let number = site.nextTask()
         tasks[number] = (task, site.time + Self.timeout)
         guard task.host != FederatedWorld.deadHost else { return }
-        guard let body = document(task.act) else { return finish(number, .nothing) }
+        guard let body = document(task.entry) else { return finish(number, .nothing) }
         site.world.send(body, from: site, server: gateway.server, life: gateway.life, task: number)
         if site.world.mutation == .sentApart { finish(number, .answered(status: 202)) }
     }
 
     /// The document of an act, made of the current data; nil if there is nothing to send.
-    private func document(_ act: OutboxEntry) -> [UInt8]? {
+    private func document(_ entry: OutboxEntry) -> [UInt8]? {
         let person = site.other.address.person(site.other.person)
         let object: OutgoingActivity.Object
-        switch act.action {
+        switch entry.action {
         case .post:
-            guard let note = note(act.object) else { return nil }
+            guard let note = note(entry.object) else { return nil }
             object = .note(note)
         case .delete:
-            guard post(act.object)?.tuple.fields[2].text != "live" else { return nil }
+            guard post(entry.object)?.tuple.fields[2].text != "live" else { return nil }
             object = .none
-        case .boost, .undoBoost: object = .id(FederatedWorld.boosted(Int(act.post)))
+        case .boost, .undoBoost: object = .id(FederatedWorld.boosted(Int(entry.post)))
         default: object = .id(person)
         }
-        var activity = OutgoingActivity(act, object)
-        if !act.to.isEmpty { activity.people = [person] }
+        var activity = OutgoingActivity(entry, object)
+        if !entry.to.isEmpty { activity.people = [person] }
         return activity.json(at: site.address).bytes
     }
 

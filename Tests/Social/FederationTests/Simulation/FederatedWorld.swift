@@ -11,7 +11,7 @@ final class FederatedWorld {
     /// Faults that are planted to prove that the simulation finds them.
     enum Mutation: CaseIterable {
         /// The act is written after its post, and not together with it.
-        case actApart
+        case entryApart
         /// The mark of an activity is written before its effects.
         case markApart
         /// An act counts as sent before the other site has answered.

@@ -39,7 +39,7 @@ struct FederatedMicroblog {
         }
 
     /// The acts that other servers must learn of, without those that this function returned before.
-    func takeActs() async throws -> [OutboxEntry] {
+    func takeEntries() async throws -> [OutboxEntry] {
         let server = blog.database.server
         return try await server.takeAll(
             OutboxEntry.template, from: FederationSpaces.out, page: Page(limit: 100)
@@ -69,11 +69,11 @@ struct FederatedMicroblog {
     /// Applies something that a person elsewhere did. Each call has another digest.
     @discardableResult
     func receive(
-        _ deed: VerifiedActivity.Deed, by person: RemotePerson = person("bea"), id: String = "https://b.example/a/1",
+        _ kind: VerifiedActivity.Kind, by person: RemotePerson = person("bea"), id: String = "https://b.example/a/1",
         digest: [UInt8]? = nil
     ) async -> InboxService.Outcome {
         let digest = digest ?? (0..<32).map { _ in UInt8.random(in: 0...255) }
-        return await inbox.apply(VerifiedActivity(deed, by: person, id: id, digest: digest))
+        return await inbox.apply(VerifiedActivity(kind, by: person, id: id, digest: digest))
     }
 
     /// A note as another server sends it.

@@ -26,15 +26,15 @@ struct FederationAudienceTests {
             try await follow(site, "bea")
             let secret = try await site.post("@bea@bea.example", .private)
             try await site.blog.posts.edit(secret, "@bea@bea.example again", PostDetails(), as: site.bob)
-            #expect(try await site.takeActs().filter { $0.action != .accept }.isEmpty)
+            #expect(try await site.takeEntries().filter { $0.action != .accept }.isEmpty)
             // Not even later, when only approved people can follow.
             try await approve(true, site, as: site.bob)
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             try await site.blog.posts.edit(secret, "@bea@bea.example once more", PostDetails(), as: site.bob)
             #expect(try await site.outbox.publicPost(secret, isSent: true) == nil)
             #expect(!site.federation.mayRead(secret.rawValue, "bea@bea.example"))
             try await site.blog.posts.delete(secret, as: site.bob)
-            #expect(try await site.takeActs().isEmpty)
+            #expect(try await site.takeEntries().isEmpty)
         }
     }
 
@@ -52,15 +52,15 @@ struct FederationAudienceTests {
             try await site.federationAdmin.set(HostRule(.block, "hostile.example"), by: site.alice)
             try await federation.remember(Site.person("named", at: "named.example"))
             try await federation.remember(Site.person("other", at: "other.example"))
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
 
             let secret = try await site.post("for you, @named@named.example and @blocked@blocked.example", .private)
-            let act = try #require(try await site.takeActs().first)
-            #expect(act.action == .post && site.outbox.hosts(for: act) == ["bea.example", "named.example"])
-            #expect(site.outbox.addressees(of: act, at: "bea.example").map(\.name) == ["bea@bea.example"])
+            let entry = try #require(try await site.takeEntries().first)
+            #expect(entry.action == .post && site.outbox.hosts(for: entry) == ["bea.example", "named.example"])
+            #expect(site.outbox.addressees(of: entry, at: "bea.example").map(\.name) == ["bea@bea.example"])
             let gone = ["former", "removed", "blocked", "hostile", "waiting", "other"]
             for name in gone {
-                #expect(!site.outbox.isRecipient("\(name).example", of: act), "\(name)")
+                #expect(!site.outbox.isRecipient("\(name).example", of: entry), "\(name)")
                 #expect(!federation.mayRead(secret.rawValue, "\(name)@\(name).example"), "\(name)")
             }
             #expect(federation.mayRead(secret.rawValue, "bea@bea.example"))
@@ -72,19 +72,19 @@ struct FederationAudienceTests {
             // Later followers do not get it, however long a server does not answer.
             try await blog.relationships.answer(requestBy: "waiting@waiting.example", isAccepted: true, as: site.bob)
             try await follow(site, "late")
-            #expect(site.outbox.hosts(for: act) == ["bea.example", "named.example"])
-            _ = try await site.takeActs()
+            #expect(site.outbox.hosts(for: entry) == ["bea.example", "named.example"])
+            _ = try await site.takeEntries()
             try await blog.posts.edit(secret, "for @other@other.example, too", PostDetails(), as: site.bob)
-            let edit = try #require(try await site.takeActs().first)
+            let edit = try #require(try await site.takeEntries().first)
             #expect(edit.action == .edit && site.outbox.isRecipient("other.example", of: edit))
 
             // Nothing leaves any more once everybody can become a follower. But the deletion must.
             try await approve(false, site, as: site.bob)
-            #expect(site.outbox.hosts(for: act).isEmpty && site.outbox.hosts(for: edit).isEmpty)
+            #expect(site.outbox.hosts(for: entry).isEmpty && site.outbox.hosts(for: edit).isEmpty)
             #expect(try await site.outbox.publicPost(secret, isSent: true) == nil)
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             try await blog.posts.delete(secret, as: site.bob)
-            #expect(try await site.takeActs().map(\.action).contains(.deleting))
+            #expect(try await site.takeEntries().map(\.action).contains(.deleting))
         }
     }
 
@@ -99,9 +99,9 @@ struct FederationAudienceTests {
                 try await site.federation.remember(Site.person(name, at: "\(name).example"))
             }
             let secret = try await site.post("for you, @named@named.example and @blocked@blocked.example", .private)
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             try await site.blog.posts.delete(secret, as: site.bob)
-            var deletion = try #require(try await site.takeActs().first { $0.action == .deleting })
+            var deletion = try #require(try await site.takeEntries().first { $0.action == .deleting })
             // The courier does this a minute later.
             deletion.action = .delete
             #expect(site.outbox.hosts(for: deletion) == ["bea.example", "named.example"])
@@ -118,24 +118,24 @@ struct FederationAudienceTests {
             let federation = site.federation
             try await follow(site, "fan")
             try await federation.remember(Site.person("bea"))
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             _ = try await site.post("@alice hello", .direct)
-            #expect(try await site.takeActs().isEmpty, "it mentions nobody elsewhere")
+            #expect(try await site.takeEntries().isEmpty, "it mentions nobody elsewhere")
 
             let secret = try await site.post("@Bea@B.example @evw@e.example hello", .direct)
-            let act = try #require(try await site.takeActs().first)
-            #expect(site.outbox.hosts(for: act) == ["b.example"] && federation.mayRead(secret.rawValue, "bea@b.example"))
+            let entry = try #require(try await site.takeEntries().first)
+            #expect(site.outbox.hosts(for: entry) == ["b.example"] && federation.mayRead(secret.rawValue, "bea@b.example"))
             #expect(!federation.mayRead(secret.rawValue, "fan@fan.example"))
             #expect(site.outbox.unknownPeople(in: secret) == ["evw@e.example"])
             // The name was wrong. Its owner must not get the post, even if the search for them ends only now.
             try await site.blog.posts.edit(secret, "@bea@b.example @eve@e.example hello", PostDetails(), as: site.bob)
-            let edit = try #require(try await site.takeActs().first)
+            let edit = try #require(try await site.takeEntries().first)
             #expect(site.outbox.unknownPeople(in: secret) == ["eve@e.example"])
-            try await federation.remember(Site.person("evw", at: "e.example"), telling: act)
-            for wrong in try await site.takeActs() { #expect(site.outbox.hosts(for: wrong).isEmpty) }
+            try await federation.remember(Site.person("evw", at: "e.example"), resending: entry)
+            for wrong in try await site.takeEntries() { #expect(site.outbox.hosts(for: wrong).isEmpty) }
             #expect(!federation.mayRead(secret.rawValue, "evw@e.example"))
-            try await federation.remember(Site.person("eve", at: "e.example"), telling: edit)
-            let more = try #require(try await site.takeActs().first)
+            try await federation.remember(Site.person("eve", at: "e.example"), resending: edit)
+            let more = try #require(try await site.takeEntries().first)
             #expect(site.outbox.hosts(for: more) == ["e.example"])
             #expect(site.outbox.addressees(of: more, at: "e.example").map(\.name) == ["eve@e.example"])
             #expect(federation.mayRead(secret.rawValue, "eve@e.example"))
@@ -155,12 +155,12 @@ struct FederationAudienceTests {
             try await follow(site, "fan")
             try await federation.remember(Site.person("bea"))
             let secret = try await site.post("@bea@b.example hello", .direct)
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             try await posts.delete(secret, canUndo: true, as: site.bob)
             try await posts.restore(secret, as: site.bob)
-            #expect(try await site.takeActs().isEmpty, "the deletion was undone")
+            #expect(try await site.takeEntries().isEmpty, "the deletion was undone")
             try await posts.delete(secret, as: site.bob)
-            var deletion = try #require(try await site.takeActs().first)
+            var deletion = try #require(try await site.takeEntries().first)
             // The sender does this after a minute.
             deletion.action = .delete
             #expect(site.outbox.hosts(for: deletion) == ["b.example"])
@@ -178,10 +178,10 @@ struct FederationAudienceTests {
             try await site.federation.remember(Site.person("bea"))
             let posts = site.blog.posts
             try await posts.edit(secret, "@carol, did you trust @bea@b.example?", PostDetails(), as: site.bob)
-            #expect(try await site.takeActs().isEmpty)
+            #expect(try await site.takeEntries().isEmpty)
             try await posts.edit(secret, "@carol, did you trust them?", PostDetails(), as: site.bob)
             try await posts.edit(secret, "@carol and @bea@b.example, hello!", PostDetails(), as: site.bob)
-            let edit = try #require(try await site.takeActs().first)
+            let edit = try #require(try await site.takeEntries().first)
             #expect(site.outbox.hosts(for: edit) == ["b.example"])
         }
     }
@@ -194,7 +194,7 @@ struct FederationAudienceTests {
             var rights = TopicRights()
             (rights.isPrivate, rights.readers) = (true, ["bob"])
             try await site.blog.site.setRights(rights, of: "board", by: site.alice)
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             for visibility in Visibility.allCases {
                 var draft = Draft(message: "@bea@bea.example", topic: "board")
                 draft.visibility = visibility
@@ -203,7 +203,7 @@ struct FederationAudienceTests {
                 #expect(site.outbox.unknownPeople(in: secret).isEmpty)
                 try await site.blog.posts.delete(secret, as: site.bob)
             }
-            #expect(try await site.takeActs().isEmpty)
+            #expect(try await site.takeEntries().isEmpty)
         }
     }
 
@@ -214,9 +214,9 @@ struct FederationAudienceTests {
             var rights = TopicRights()
             (rights.isPrivate, rights.readers) = (true, ["bob"])
             try await site.blog.site.setRights(rights, of: "board", by: site.alice)
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             try await site.blog.posts.delete(post, as: site.bob)
-            #expect(try await site.takeActs().map(\.action) == [.deleting])
+            #expect(try await site.takeEntries().map(\.action) == [.deleting])
         }
     }
 
@@ -229,14 +229,14 @@ struct FederationAudienceTests {
             try await site.blog.relationships.relate("bob", .follow, true, as: carol)
             try await site.blog.relationships.answer(requestBy: "carol", isAccepted: true, as: site.bob)
             let secret = try await site.post("for friends", .private)
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             for visibility in [Visibility.private, .direct] {
                 var draft = Draft(message: "I agree", answers: secret)
                 draft.visibility = visibility
                 _ = try await site.blog.posts.post(draft, as: carol)
             }
             // Carol approves nobody, and mentions nobody elsewhere.
-            #expect(try await site.takeActs().isEmpty)
+            #expect(try await site.takeEntries().isEmpty)
         }
     }
 
@@ -250,10 +250,10 @@ struct FederationAudienceTests {
             #expect(try await site.blog.timelines.status(post, for: "bob").original.post.visibility == .private)
             for isApproving in [false, true] {
                 try await approve(isApproving, site, as: site.bob)
-                _ = try await site.takeActs()
+                _ = try await site.takeEntries()
                 let reply = try await site.post("me too", .private, answers: post)
-                let act = try #require(try await site.takeActs().first)
-                #expect(act.action == .post && site.outbox.hosts(for: act) == ["b.example"])
+                let entry = try #require(try await site.takeEntries().first)
+                #expect(entry.action == .post && site.outbox.hosts(for: entry) == ["b.example"])
                 let visibility = try await site.blog.timelines.status(reply, for: "bob").original.post.visibility
                 #expect(visibility == (isApproving ? .private : .direct))
             }

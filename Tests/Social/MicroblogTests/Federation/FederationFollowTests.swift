@@ -20,7 +20,7 @@ struct FederationFollowTests {
             await expectProblem(.notFound) { try await relationships.relate(bea, .follow, true, as: site.bob) }
             try await site.federation.remember(Site.person("bea"))
             for _ in 1...2 { try await relationships.relate(bea, .follow, true, as: site.bob) }
-            let follow = try #require(try await site.takeActs().first)
+            let follow = try #require(try await site.takeEntries().first)
             #expect(follow.action == .follow && follow.to == [bea.text] && follow.person == "bob" && follow.object > 0)
             #expect(site.outbox.hosts(for: follow) == ["b.example"])
             #expect(relationships.relationship(of: "bob", to: bea).hasAsked && site.federation.isLinked(bea.text))
@@ -34,7 +34,7 @@ struct FederationFollowTests {
             #expect(site.federation.person(bea) != nil && site.blog.accounts.counts(of: bea).followers == 1)
 
             try await relationships.relate(bea, .follow, false, as: bob)
-            let undo = try #require(try await site.takeActs().first)
+            let undo = try #require(try await site.takeEntries().first)
             #expect(undo.action == .undoFollow && undo.object == follow.object && undo.to == [bea.text])
             #expect(!relationships.relationship(of: "bob", to: bea).isFollowing)
             // An answer to a request that was withdrawn has no effect, and the next request needs its own answer.
@@ -51,23 +51,23 @@ struct FederationFollowTests {
     func waiting() async throws {
         try await Site.use { site in
             try await approve(true, site)
-            #expect(try await site.takeActs().map(\.action) == [.profile])
+            #expect(try await site.takeEntries().map(\.action) == [.profile])
             for number in 1...2 { await site.receive(.follow("bob"), id: "https://b.example/f/\(number)") }
-            #expect(try await site.takeActs().isEmpty && site.blog.accounts.counts(of: "bob").followers == 0)
+            #expect(try await site.takeEntries().isEmpty && site.blog.accounts.counts(of: "bob").followers == 0)
             _ = try await site.post("hello")
-            let post = try #require(try await site.takeActs().first)
+            let post = try #require(try await site.takeEntries().first)
             #expect(site.outbox.hosts(for: post).isEmpty)
             try await site.blog.relationships.answer(requestBy: "bea@b.example", isAccepted: true, as: site.bob)
-            let accept = try #require(try await site.takeActs().first)
+            let accept = try #require(try await site.takeEntries().first)
             #expect(accept.action == .accept && accept.uri == "https://b.example/f/2" && accept.to == ["bea@b.example"])
             #expect(site.outbox.hosts(for: post).isEmpty, "a post from before the answer")
             await site.receive(.follow("bob"), id: "https://b.example/f/3")
-            #expect(try await site.takeActs().map(\.action) == [.accept], "who is a follower is accepted again")
+            #expect(try await site.takeEntries().map(\.action) == [.accept], "who is a follower is accepted again")
             await site.receive(.undo(.follow("bob"), id: "https://b.example/f/3"))
             await site.receive(.follow("bob"), id: "https://b.example/f/4")
             #expect(site.blog.relationships.requestCount(to: "bob") == 1)
             try await site.blog.relationships.answer(requestBy: "bea@b.example", isAccepted: false, as: site.bob)
-            #expect(try await site.takeActs().map(\.action) == [.reject])
+            #expect(try await site.takeEntries().map(\.action) == [.reject])
             try await eventually("nothing links her any more") { !site.federation.isLinked("bea@b.example") }
         }
     }
@@ -80,14 +80,14 @@ struct FederationFollowTests {
             for name in ["bea", "ben"] {
                 await site.receive(.follow("bob"), by: Site.person(name), id: "https://b.example/f/\(name)")
             }
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             try await approve(false, site)
             await site.receive(.follow("bob"), by: Site.person("late"), id: "https://b.example/f/9")
             try? await site.federationMaintenance.runMaintenance()
             var accepted: [OutboxEntry] = []
             // The servers may also do this by themselves meanwhile.
             try await eventually("both are accepted") {
-                accepted += try await site.takeActs().filter { $0.action == .accept }
+                accepted += try await site.takeEntries().filter { $0.action == .accept }
                 return accepted.count >= 3 && site.blog.index.read(\.requests.accepting).isEmpty
             }
             #expect(accepted.compactMap(\.uri).sorted() == ["9", "bea", "ben"].map { "https://b.example/f/\($0)" })
@@ -101,10 +101,10 @@ struct FederationFollowTests {
             let (id, digest) = ("https://b.example/follows/bea/bob", [UInt8](repeating: 5, count: 32))
             await site.receive(.follow("bob"), id: id, digest: digest)
             await site.receive(.undo(.follow("bob"), id: id))
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             #expect(await site.receive(.follow("bob"), id: id, digest: digest) == .done)
             #expect(site.blog.accounts.counts(of: "bob").followers == 0)
-            #expect(try await site.takeActs().map(\.action) == [.reject])
+            #expect(try await site.takeEntries().map(\.action) == [.reject])
             // A new activity is no copy.
             await site.receive(.follow("bob"), id: "https://b.example/f/2")
             #expect(site.blog.accounts.counts(of: "bob").followers == 1)
@@ -137,13 +137,13 @@ struct FederationFollowTests {
             await site.receive(.post(try Site.note("hi"), answers: answered))
             let reply = TupleID(try #require(site.federation.post(uri: "https://b.example/p/1")).id)
             try await relationships.relate("bea@b.example", .follow, true, as: site.bob)
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             for host in ["nothing", "blog.example"] {
                 await expectProblem(.invalid) { try await relationships.block(host: host, true, as: site.bob) }
             }
             try await relationships.block(host: " https://B.example/about ", true, as: site.bob)
             #expect(relationships.hosts(blockedBy: "bob") == ["b.example"])
-            #expect(try await Set(site.takeActs().map(\.action)) == [.undoFollow, .reject])
+            #expect(try await Set(site.takeEntries().map(\.action)) == [.undoFollow, .reject])
             #expect(relationships.relationship(of: "bob", to: "bea@b.example").isBlockingHost)
             #expect(
                 site.federation.isBlocked("bob", "bea@b.example")

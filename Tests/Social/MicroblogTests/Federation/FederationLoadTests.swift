@@ -19,8 +19,8 @@ struct FederationLoadTests {
                 store.gate.open(false)
                 _ = try await site.inbox.store([FetchedNote(note, by: bea)])
                 store.gate.closeUntilAwaited()
-                let act = VerifiedActivity(.post(note, answers: answered), by: bea, id: note.id, digest: [1])
-                #expect(await other.inbox.apply(act) == .done)
+                let activity = VerifiedActivity(.post(note, answers: answered), by: bea, id: note.id, digest: [1])
+                #expect(await other.inbox.apply(activity) == .done)
                 try await eventually("the reply is news") { site.federation.post(uri: note.id)?.isFetched == false }
             }
         }

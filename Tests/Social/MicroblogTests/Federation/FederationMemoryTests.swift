@@ -9,7 +9,7 @@ struct FederationMemoryTests {
     private static let limit: UInt64 = 1 << 20
 
     /// An answer of 3,000 bytes to a post here.
-    private func answer(_ number: Int, to post: KnownPost) throws -> VerifiedActivity.Deed {
+    private func answer(_ number: Int, to post: KnownPost) throws -> VerifiedActivity.Kind {
         .post(try Site.note(String(repeating: "x", count: 3_000), id: "https://b.example/p/\(number)"), answers: post)
     }
 
@@ -36,8 +36,8 @@ struct FederationMemoryTests {
             let ballast = Tuple([.string(String(repeating: "x", count: Int(Self.limit) * 85 / 100))])
             let written = try await server.write(ballast, to: "ballast", key: nil)
 
-            for deed in [try answer(2, to: post), .like(post), .follow("bob")] {
-                #expect(await site.receive(deed) == .later)
+            for kind in [try answer(2, to: post), .like(post), .follow("bob")] {
+                #expect(await site.receive(kind) == .later)
             }
             let fetched = FetchedNote(try Site.note("x", id: "https://b.example/p/3"), by: Site.person("bea"))
             #expect(try await site.inbox.store([fetched]) == [nil])

@@ -26,10 +26,10 @@ struct FederationMovingTests {
             let list = try await blog.relationships.add(UserList(title: "Friends"), as: site.alice)
             try await blog.relationships.add([name], toList: list.id, as: site.alice)
             try await blog.relationships.relate(name, .mute, true, as: try await site.test.signIn("mallory"))
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
 
             // Without the alias, anybody could take over the followers.
-            await site.receive(.move(to: .here("bob")), by: old)
+            await site.receive(.move(to: .local("bob")), by: old)
             try await site.federationMaintenance.runMaintenance()
             #expect(blog.accounts.counts(of: "bob").followers == 0)
 
@@ -37,8 +37,8 @@ struct FederationMovingTests {
             #expect(site.federation.aliases(of: "bob") == [old.id])
             #expect(site.federation.moving(of: "bob").aliases == [.init(name: name, arrived: 0)])
             try await eventuallyMoved(site) { blog.accounts.counts(of: "bob").followers == 2 }
-            let acts = try await site.takeActs().filter { $0.action == .undoFollow }
-            #expect(acts.count == 2 && acts.allSatisfy { $0.to == [old.name] })
+            let entries = try await site.takeEntries().filter { $0.action == .undoFollow }
+            #expect(entries.count == 2 && entries.allSatisfy { $0.to == [old.name] })
             #expect(try blog.relationships.accounts(onList: list.id, of: "alice", nil).accounts.map(\.name) == ["bob"])
             #expect(blog.relationships.relationship(of: "mallory", to: "bob").isMuting)
             #expect(blog.accounts.counts(of: name).followers == 0)
@@ -60,14 +60,14 @@ struct FederationMovingTests {
             try await site.federation.remember(old)
             try await site.blog.relationships.relate("bea@b.example", .follow, true, as: site.bob)
             await site.receive(.accept("bob"), by: old)
-            _ = try await site.takeActs()
-            await site.receive(.move(to: .elsewhere(new)), by: old)
+            _ = try await site.takeEntries()
+            await site.receive(.move(to: .remote(new)), by: old)
             try await eventuallyMoved(site) {
                 site.blog.relationships.relationship(of: "bob", to: "bea@new.example").hasAsked
             }
-            let acts = try await site.takeActs()
-            #expect(acts.map(\.action) == [.undoFollow, .follow])
-            #expect(acts.map { site.outbox.hosts(for: $0) } == [["b.example"], ["new.example"]])
+            let entries = try await site.takeEntries()
+            #expect(entries.map(\.action) == [.undoFollow, .follow])
+            #expect(entries.map { site.outbox.hosts(for: $0) } == [["b.example"], ["new.example"]])
         }
     }
 
@@ -97,7 +97,7 @@ struct FederationMovingTests {
                 let block = Fact.block(by: name, AccountName(old.name))
                 _ = try await server.write(Tuple(block.fields), to: block.space, key: nil)
             }
-            #expect(await site.receive(.move(to: .elsewhere(new)), by: old) == .done)
+            #expect(await site.receive(.move(to: .remote(new)), by: old) == .done)
             #expect(names.filter { !site.federation.isBlocked($0.text, new.name) }.isEmpty)
         }
     }
@@ -109,7 +109,7 @@ struct FederationMovingTests {
             try await site.federation.remember(new)
             try await site.blog.relationships.relate("bob", .follow, true, as: site.alice)
             await site.receive(.follow("bob"))
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             await expectProblem(.notAllowed) { try await site.federation.move(to: "@bob@new.example", as: site.bob) }
             new.aliases = ["\(FederatedMicroblog.address)/users/bob"]
             try await site.federation.remember(new)
@@ -120,12 +120,12 @@ struct FederationMovingTests {
             try await eventuallyMoved(site) {
                 site.blog.relationships.relationship(of: "alice", to: "bob@new.example").hasAsked
             }
-            let acts = try await site.takeActs()
-            #expect(acts.map(\.action) == [.profile, .move, .follow] && acts[1].object > 0)
-            #expect(site.outbox.hosts(for: acts[1]) == ["b.example"])
+            let entries = try await site.takeEntries()
+            #expect(entries.map(\.action) == [.profile, .move, .follow] && entries[1].object > 0)
+            #expect(site.outbox.hosts(for: entries[1]) == ["b.example"])
             try await site.federation.cancelMove(as: site.bob)
             #expect(site.federation.moving(of: "bob") == MovingState())
-            #expect(try await site.takeActs().map(\.action) == [.profile])
+            #expect(try await site.takeEntries().map(\.action) == [.profile])
         }
     }
 
@@ -136,9 +136,9 @@ struct FederationMovingTests {
             (one.successor, one.aliases, two.successor, two.aliases) = (two.id, [two.id], one.id, [one.id])
             for person in [one, two] { try await site.federation.remember(person) }
             try await site.blog.relationships.relate("one@b.example", .follow, true, as: site.bob)
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             try await site.federationMaintenance.runMaintenance()
-            #expect(try await site.takeActs().isEmpty)
+            #expect(try await site.takeEntries().isEmpty)
         }
     }
 }

@@ -30,8 +30,8 @@ struct FederationReadingTests {
             // Everybody may read it at its own server. So likes of it are sent, and it can be boosted.
             #expect(site.federation.post(uri: "https://b.example/p/1")?.isForAll == true)
             try await site.blog.posts.mark(post, .boost, true, as: site.bob)
-            #expect(try await site.takeActs().last?.action == .boost)
-            let addresses = try await site.blog.database.addresses(ofPostsElsewhere: [own, post, below])
+            #expect(try await site.takeEntries().last?.action == .boost)
+            let addresses = try await site.blog.database.addresses(ofRemotePosts: [own, post, below])
             #expect(addresses == ["https://b.example/p/1", "https://b.example/p/2"])
         }
     }
@@ -110,10 +110,10 @@ struct FederationReadingTests {
                     var answer = try Site.note("two", id: "https://b.example/a/\(number)")
                     answer.inReplyTo = root.id
                     let second = answer
-                    let act = VerifiedActivity(
+                    let activity = VerifiedActivity(
                         .post(root, answers: nil), by: bea, id: root.id, digest: [1, UInt8(number)])
                     async let fetched = site.inbox.store([FetchedNote(root, by: bea)])
-                    async let delivered = other.inbox.apply(act)
+                    async let delivered = other.inbox.apply(activity)
                     async let answered = other.inbox.store([FetchedNote(second, by: bea)])
                     async let again = site.receive(.post(second, answers: nil))
                     #expect(await [delivered, again] == [.done, .done])

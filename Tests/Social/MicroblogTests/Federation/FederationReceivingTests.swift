@@ -13,15 +13,15 @@ struct FederationReceivingTests {
         try await Site.use { site in
             for number in 1...2 {
                 #expect(await site.receive(.follow("bob"), id: "https://b.example/f/\(number)") == .done)
-                let acts = try await site.takeActs()
-                #expect(acts.map(\.action) == [.accept] && acts.first?.to == ["bea@b.example"])
-                #expect(acts.first?.person == "bob" && acts.first?.uri == "https://b.example/f/\(number)")
+                let entries = try await site.takeEntries()
+                #expect(entries.map(\.action) == [.accept] && entries.first?.to == ["bea@b.example"])
+                #expect(entries.first?.person == "bob" && entries.first?.uri == "https://b.example/f/\(number)")
             }
             let notices = try await site.notifications(of: site.bob)
             #expect(notices.count == 1 && notices.first?.notification.kind == .follow)
             let bea = try #require(notices.first?.account)
             #expect(bea.name == "bea@b.example" && bea.displayName == "Bea" && bea.shortName == "bea")
-            #expect(bea.remoteAvatar?.hasPrefix("/proxy/") == true && bea.pageElsewhere == "https://b.example/@bea")
+            #expect(bea.remoteAvatar?.hasPrefix("/proxy/") == true && bea.remotePage == "https://b.example/@bea")
             #expect(site.blog.accounts.account(bea.id.rawValue) == bea)
             #expect(site.blog.accounts.account(named: "Bea@B.example") == bea)
             #expect(site.blog.accounts.counts(of: "bob").followers == 1 && site.federation.isLinked("bea@b.example"))
@@ -36,8 +36,8 @@ struct FederationReceivingTests {
             for _ in 1...2 {
                 // A copy has no effect while the follow holds.
                 for _ in 1...2 { #expect(await site.receive(.follow("bob"), id: id, digest: digest) == .done) }
-                let acts = try await site.takeActs()
-                #expect(acts.map(\.action) == [.accept])
+                let entries = try await site.takeEntries()
+                #expect(entries.map(\.action) == [.accept])
                 #expect(site.blog.accounts.counts(of: "bob").followers == 1)
                 await site.receive(.undo(.follow("bob"), id: id))
                 #expect(site.blog.accounts.counts(of: "bob").followers == 0)
@@ -71,7 +71,7 @@ struct FederationReceivingTests {
         try await Site.use { site in
             let (blog, post) = (site.blog, try await site.post("hello"))
             let text = "<a class=\"mention\" href=\"https://blog.example/@bob\">@bob</a> hi @carol"
-            let first = VerifiedActivity.Deed.post(try Site.note(text), answers: try site.known(post))
+            let first = VerifiedActivity.Kind.post(try Site.note(text), answers: try site.known(post))
             #expect(await site.receive(first) == .done)
             // Some servers send the same post in several activities.
             await site.receive(first)
@@ -167,19 +167,19 @@ struct FederationReceivingTests {
     func blocks() async throws {
         try await Site.use { site in
             await site.receive(.follow("bob"), id: "https://b.example/f/1")
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             try await site.blog.relationships.relate("bea@b.example", .block, true, as: site.bob)
-            let acts = try await site.takeActs()
-            #expect(acts.map(\.action) == [.block, .reject] && acts.allSatisfy { $0.to == ["bea@b.example"] })
-            #expect(acts.last?.uri == "https://b.example/f/1")
-            #expect(acts.allSatisfy { site.outbox.hosts(for: $0) == ["b.example"] })
+            let entries = try await site.takeEntries()
+            #expect(entries.map(\.action) == [.block, .reject] && entries.allSatisfy { $0.to == ["bea@b.example"] })
+            #expect(entries.last?.uri == "https://b.example/f/1")
+            #expect(entries.allSatisfy { site.outbox.hosts(for: $0) == ["b.example"] })
             #expect(site.federation.isBlocked("bob", "bea@b.example"))
             try await eventually("no follow links them") { !site.federation.isLinked("bea@b.example") }
             _ = try await site.post("hello @bea@b.example")
-            let post = try #require(try await site.takeActs().first)
+            let post = try #require(try await site.takeEntries().first)
             #expect(site.outbox.hosts(for: post).isEmpty)
             try await site.blog.relationships.relate("bea@b.example", .block, false, as: site.bob)
-            #expect(try await site.takeActs().map(\.action) == [.undoBlock])
+            #expect(try await site.takeEntries().map(\.action) == [.undoBlock])
 
             await site.receive(.follow("bob"), id: "https://b.example/f/2")
             await site.receive(.block("bob"))

@@ -8,7 +8,7 @@ struct FederationReportTests {
     private typealias Site = FederatedMicroblog
 
     private func report(_ people: [String] = ["bob"], _ posts: [KnownPost] = [], _ comment: String = "rude")
-        -> VerifiedActivity.Deed
+        -> VerifiedActivity.Kind
     {
         .report(RemoteReport(people: people, posts: posts, comment: comment))
     }
@@ -62,23 +62,23 @@ struct FederationReportTests {
             let post = try site.known(try await site.post("hello"))
             await site.receive(.post(try Site.note("buy pills"), answers: post))
             let reply = try #require(site.federation.post(uri: "https://b.example/p/1"))
-            _ = try await site.takeActs()
-            #expect(site.blog.moderation.serverToTell(about: "bea@b.example") == "b.example")
-            #expect(site.blog.moderation.serverToTell(about: "alice") == nil)
+            _ = try await site.takeEntries()
+            #expect(site.blog.moderation.instanceToNotify(about: "bea@b.example") == "b.example")
+            #expect(site.blog.moderation.instanceToNotify(about: "alice") == nil)
             func tell(_ isForwarded: Bool) async throws -> [OutboxEntry] {
                 let id = try await site.blog.moderation.report(
                     "bea@b.example", [TupleID(reply.id)], category: "spam", comment: "ads", isForwarded: isForwarded,
                     as: site.bob)
                 #expect(try await reports(site).map(\.id) == [id])
-                return try await site.takeActs()
+                return try await site.takeEntries()
             }
             #expect(try await tell(false).isEmpty)
-            let act = try #require(try await tell(true).first)
-            #expect(act.action == .report && act.isByServer && act.person.isEmpty && act.to == ["bea@b.example"])
-            #expect(site.outbox.hosts(for: act) == ["b.example"])
+            let entry = try #require(try await tell(true).first)
+            #expect(entry.action == .report && entry.isByServer && entry.person.isEmpty && entry.to == ["bea@b.example"])
+            #expect(site.outbox.hosts(for: entry) == ["b.example"])
             // It is sent even if the moderators are quicker.
             try await site.blog.moderation.resolveReports(about: "bea@b.example", by: site.alice)
-            let sent = try await site.blog.moderation.forwardedReport(act.object)
+            let sent = try await site.blog.moderation.forwardedReport(entry.object)
             #expect(sent == ForwardedReport(about: "https://b.example/bea", ["https://b.example/p/1"], comment: "ads"))
         }
     }

@@ -21,28 +21,28 @@ struct FederationSendingTests {
             try await federation.remember(people[3])
             let answered = try #require(federation.post(uri: note.id))
             _ = try await site.post("@Dan@D.example @eve@e.example", answers: TupleID(answered.id))
-            let acts = try await site.takeActs().filter { $0.action == .post }
-            #expect(acts.map { site.outbox.hosts(for: $0) } == [[], ["b.example", "c.example", "d.example"]])
+            let entries = try await site.takeEntries().filter { $0.action == .post }
+            #expect(entries.map { site.outbox.hosts(for: $0) } == [[], ["b.example", "c.example", "d.example"]])
             for host in ["b.example", "c.example", "d.example"] {
-                #expect(site.outbox.isRecipient(host, of: acts[1]) && !site.outbox.isRecipient(host, of: acts[0]))
+                #expect(site.outbox.isRecipient(host, of: entries[1]) && !site.outbox.isRecipient(host, of: entries[0]))
             }
             // Both people share an inbox.
-            #expect(site.outbox.addressees(of: acts[1], at: "b.example").count == 1)
-            let post = TupleID(acts[1].object)
+            #expect(site.outbox.addressees(of: entries[1], at: "b.example").count == 1)
+            let post = TupleID(entries[1].object)
             #expect(site.outbox.unknownPeople(in: post) == ["eve@e.example"])
             let secret = try await site.post("@eve@e.example", .private)
             #expect(site.outbox.unknownPeople(in: secret).isEmpty, "other servers would learn of a private post")
-            try await federation.remember(Site.person("eve", at: "e.example"), telling: acts[1])
-            let more = try #require(try await site.takeActs().first)
-            #expect(site.outbox.hosts(for: more) == ["e.example"] && more.object == acts[1].object)
+            try await federation.remember(Site.person("eve", at: "e.example"), resending: entries[1])
+            let more = try #require(try await site.takeEntries().first)
+            #expect(site.outbox.hosts(for: more) == ["e.example"] && more.object == entries[1].object)
             #expect(site.outbox.unknownPeople(in: post).isEmpty)
 
             try await site.blog.posts.delete(post, as: site.bob)
-            var deletion = try #require(try await site.takeActs().first)
+            var deletion = try #require(try await site.takeEntries().first)
             #expect(site.outbox.hosts(for: deletion).isEmpty, "the minute is not over")
             deletion.action = .delete
             #expect(site.outbox.hosts(for: deletion) == ["b.example", "c.example", "d.example", "e.example"])
-            deletion.id = acts[0].id
+            deletion.id = entries[0].id
             #expect(site.outbox.hosts(for: deletion).isEmpty, "servers that were unknown then")
         }
     }
@@ -52,8 +52,8 @@ struct FederationSendingTests {
         try await Site.use { site in
             await site.receive(.follow("bob"))
             let known = try await site.post("before")
-            let (acts, hosts, late, news) = try await site.outbox.outgoing()
-            #expect(acts.map(\.action) == [.accept, .post] && hosts.isEmpty && late.isEmpty)
+            let (entries, hosts, late, news) = try await site.outbox.outgoing()
+            #expect(entries.map(\.action) == [.accept, .post] && hosts.isEmpty && late.isEmpty)
             let post = try await site.post("after")
             try await site.blog.posts.delete(known, canUndo: true, as: site.bob)
             try await site.blog.posts.restore(known, as: site.bob)
@@ -62,13 +62,13 @@ struct FederationSendingTests {
                 heard.append(one)
                 if heard.count == 3 { break }
             }
-            guard case .written(let act) = heard[0], case .written(let deletion) = heard[1],
+            guard case .written(let entry) = heard[0], case .written(let deletion) = heard[1],
                 case .removed(let id) = heard[2]
             else {
                 Issue.record("\(heard)")
                 return
             }
-            #expect(act.object == post.rawValue && site.outbox.hosts(for: act) == ["b.example"])
+            #expect(entry.object == post.rawValue && site.outbox.hosts(for: entry) == ["b.example"])
             #expect(deletion.action == .deleting && id == deletion.id)
             let status = try #require(try await site.outbox.publicPost(post, isSent: true))
             #expect(status.original.post.message == "after")
@@ -79,10 +79,10 @@ struct FederationSendingTests {
     func nonsense() async throws {
         try await Site.use { site in
             let news = try await site.outbox.outgoing().news
-            let (bob, act) = (site.test.raw("bob"), Tuple(OutboxEntry(.post, by: "bob", object: 1).fields))
-            for _ in 1...400 { _ = try await bob.write(act, to: FederationSpaces.out, key: nil) }
+            let (bob, entry) = (site.test.raw("bob"), Tuple(OutboxEntry(.post, by: "bob", object: 1).fields))
+            for _ in 1...400 { _ = try await bob.write(entry, to: FederationSpaces.out, key: nil) }
             let (post, began) = (try await site.post("hello"), ContinuousClock.now)
-            for await one in news { if case .written(let act) = one, act.object == post.rawValue { break } }
+            for await one in news { if case .written(let entry) = one, entry.object == post.rawValue { break } }
             #expect(ContinuousClock.now - began < .seconds(60))
         }
     }
@@ -109,11 +109,11 @@ struct FederationSendingTests {
             await site.outbox.waitForWork()
             let claim = site.outbox.claimToSend
             #expect(try await claim.take(for: .seconds(10)))
-            let act = try #require(try await site.outbox.outgoing().acts.last)
+            let entry = try #require(try await site.outbox.outgoing().entries.last)
             func settled(_ nextTry: UInt64) -> [Transaction.Step] {
                 [
                     .takeIfAny(space: FederationSpaces.hosts, .init(SettledRecord.template)),
-                    .write(SettledRecord(act: act.id, nextTry: nextTry).fields, to: FederationSpaces.hosts),
+                    .write(SettledRecord(entry: entry.id, nextTry: nextTry).fields, to: FederationSpaces.hosts),
                 ]
             }
             #expect(try await site.outbox.record(settled(0), under: claim))

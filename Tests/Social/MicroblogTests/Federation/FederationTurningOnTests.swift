@@ -108,7 +108,7 @@ struct FederationTurningOnTests {
     func off() async throws {
         try await FederatedMicroblog.use { site in
             await site.receive(.follow("bob"), id: "https://b.example/f/1")
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             try await site.federationAdmin.turnOff(by: site.alice)
             let address = try #require(SiteAddress(FederatedMicroblog.address))
             #expect(site.federation.state(in: FederatedMicroblog.place) == .ending(address))
@@ -116,15 +116,15 @@ struct FederationTurningOnTests {
             #expect(site.federation.state(in: copy) == .off)
             _ = try await site.post("for us alone")
             try? await site.federationMaintenance.runMaintenance()
-            var acts: [OutboxEntry] = []
+            var entries: [OutboxEntry] = []
             // The servers may also do this by themselves meanwhile.
             try await eventually("the follower is told") {
-                acts += try await site.takeActs()
-                return !acts.isEmpty
+                entries += try await site.takeEntries()
+                return !entries.isEmpty
             }
-            #expect(acts.map(\.action) == [.reject] && acts.first?.to == ["bea@b.example"])
-            #expect(acts.first?.uri == "https://b.example/f/1" && acts.first?.person == "bob")
-            #expect(site.outbox.hosts(for: acts[0]) == ["b.example"])
+            #expect(entries.map(\.action) == [.reject] && entries.first?.to == ["bea@b.example"])
+            #expect(entries.first?.uri == "https://b.example/f/1" && entries.first?.person == "bob")
+            #expect(site.outbox.hosts(for: entries[0]) == ["b.example"])
             #expect(site.blog.accounts.counts(of: "bob").followers == 0)
         }
     }

@@ -28,8 +28,8 @@ extension FuzzTarget {
         if let activity = IncomingActivity(document) {
             let interpreter = Interpreter(site: site, known: known)
             for person in [nil, known.person(id: activity.actor)] {
-                _ = interpreter.meaning(of: activity, by: person, isForwarded: false)
-                _ = interpreter.meaning(of: activity, by: person, isForwarded: true)
+                _ = interpreter.effect(of: activity, by: person, isForwarded: false)
+                _ = interpreter.effect(of: activity, by: person, isForwarded: true)
             }
         }
         if let note = Note(in: document), RemoteURL.isValid(note.id) {
@@ -94,13 +94,13 @@ extension FuzzTarget {
         let now: UInt64 = 1_797_753_600_000
         var request = SignedRequest("POST", "/inbox", headers: [("Host", site.host), ("Date", "now")], body: body)
         request.headers += RequestSignature.headers(signing: request, with: key, id: "https://b.example/bea#k")
-        var reception = InboxRequest(request, at: site, date: now / 1_000, now: now)
-        var (step, fetches) = (reception.begin(known), 0)
+        var inboxRequest = InboxRequest(request, at: site, date: now / 1_000, now: now)
+        var (step, fetches) = (inboxRequest.begin(known), 0)
         while case .fetch(let fetch) = step {
             fetches += 1
             try require(fetches <= FederationLimits.fetchesPerActivity, "fetch \(fetches) of \(fetch.url)")
             try require(RemoteURL.isValid(fetch.url), "a fetch of \(fetch.url)")
-            step = reception.resume(known.answer(to: fetch, with: key), known)
+            step = inboxRequest.resume(known.answer(to: fetch, with: key), known)
         }
         if case .answer(let status) = step {
             try require([202, 400, 401, 403, 503].contains(status), "the answer \(status)")
@@ -236,7 +236,7 @@ private struct MadeUpState: KnownState {
         return person
     }
     func person(keyID: String) -> RemotePerson? { person(id: keyID) }
-    func isHere(_ name: String) -> Bool { chance("here", name) }
+    func isLocalUser(_ name: String) -> Bool { chance("here", name) }
     func post(uri: String) -> KnownPost? {
         guard chance("post", uri) else { return nil }
         return KnownPost(id: 1, author: chance("author", uri) ? "ada" : "bea@b.example", isForAll: chance("all", uri))

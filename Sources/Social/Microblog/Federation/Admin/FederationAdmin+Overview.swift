@@ -27,7 +27,7 @@ extension FederationAdmin {
         overview.silent = hosts.filter { $0.silentSince > 0 }.sorted {
             ($0.silentSince, $0.host) < ($1.silentSince, $1.host)
         }
-        overview.waiting = try await waitingActs(overview.silent)
+        overview.waiting = try await pendingEntries(overview.silent)
         overview.late = Int(
             clamping: try await server.count(LateRecord.template, in: FederationSpaces.hosts, consistency: .local).count
         )
@@ -63,17 +63,17 @@ extension FederationAdmin {
     }
 
     /// The number of acts from which the overview no longer counts on.
-    package static let countedActs = 10_000
+    package static let countedEntries = 10_000
 
     /// The acts that the sender has not looked at yet, or that a silent server still has to receive.
-    private func waitingActs(_ silent: [HostRecord]) async throws -> Int {
-        let settled = try await outbox.settledRecord()?.act ?? 0
+    private func pendingEntries(_ silent: [HostRecord]) async throws -> Int {
+        let settled = try await outbox.settledRecord()?.entry ?? 0
         let sent = silent.map(\.sent).min().map { min($0, settled) } ?? settled
         var pages = PageReader(
             OutboxEntry.template, from: FederationSpaces.out, of: server,
             first: Page(limit: Limits.pageTuples, after: TupleID(sent)), consistency: .local)
         var count = 0
-        while count < Self.countedActs, let tuples = try await pages.next() {
+        while count < Self.countedEntries, let tuples = try await pages.next() {
             count += tuples.count { OutboxEntry($0) != nil }
         }
         return count

@@ -70,7 +70,7 @@ extension FederationAdmin {
                 known[key].map { Template(exactly: $0.fields) }
                 .map { Transaction.Step.take(space: space, .init($0)) }
                 ?? .absent(space: space, .init(RefusalRecord.template(host: record.host, reason: record.reason)))
-            let lease = Timeout.milliseconds(FederationLimits.actMilliseconds)
+            let lease = Timeout.milliseconds(FederationLimits.outboxMilliseconds)
             return [former, .write(record.fields, to: space, lease: lease)]
         }
     }

@@ -8,7 +8,7 @@ extension InboxService {
     /// The people whom one note can name.
     private static let peoplePerNote = 500
     /// The people elsewhere who are noted as readers of a private post, so that their answers are accepted.
-    private static let readersElsewhere = 20
+    private static let remoteReaderLimit = 20
     /// The people whose names are added to the text.
     private static let namedPeople = 5
 
@@ -17,7 +17,7 @@ extension InboxService {
         /// Those whom it addresses or mentions.
         var people: [AccountName] = []
         /// The same on other servers, as far as they are known.
-        var elsewhere: [AccountName] = []
+        var remote: [AccountName] = []
         /// Whether anybody here follows the author, or waits for an answer. A post may arrive before that answer, and is hidden until then.
         var areFollowers = false
     }
@@ -37,7 +37,7 @@ extension InboxService {
         if limited.visibility.isClosed {
             let isForFollowers = limited.visibility == .private && readers.areFollowers
             guard !people.isEmpty || isForFollowers else { return nil }
-            limited.audience = people + readers.elsewhere
+            limited.audience = people + readers.remote
         }
         var remote = RemoteOrigin(
             uri: note.id, url: note.url.flatMap { $0.utf8.count <= Self.longestAddress ? $0 : nil },
@@ -79,10 +79,10 @@ extension InboxService {
         }
         return index.read { state in
             Readers(
-                people: here.filter(state.isFromHere).sorted(),
-                elsewhere: Array(
+                people: here.filter(state.isLocal).sorted(),
+                remote: Array(
                     ids.compactMap { state.federation.person(id: $0).map { AccountName($0.name) } }
-                        .filter { $0 != author }.sorted().prefix(Self.readersElsewhere)),
+                        .filter { $0 != author }.sorted().prefix(Self.remoteReaderLimit)),
                 areFollowers: state.isWanted(author))
         }
     }

@@ -5,17 +5,17 @@ import TupleSpace
 extension InboxService {
     /// - Returns: false if there is nothing to store: nobody here may read the post, or it is known.
     func post(
-        _ note: Note, _ answered: KnownPost?, _ act: VerifiedActivity, _ transaction: inout BlogTransaction
+        _ note: Note, _ answered: KnownPost?, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction
     ) async throws -> Bool {
         switch try await presence(of: note.id) {
-        case .here(let id):
-            if try await deliver(id, by: AccountName(act.person.name), &transaction) { return true }
+        case .stored(let id):
+            if try await deliver(id, by: AccountName(activity.person.name), &transaction) { return true }
             // This may be an edit that arrived together with the post.
-            return note.updated == nil ? false : try await edit(note, act, &transaction)
+            return note.updated == nil ? false : try await edit(note, activity, &transaction)
         // Servers may send a post again after its deletion.
         case .gone: return false
         case .unknown:
-            return try await self.steps(toStore: note, answering: answered, by: act.person, isFetched: false, &transaction)
+            return try await self.steps(toStore: note, answering: answered, by: activity.person, isFetched: false, &transaction)
         }
     }
 
@@ -41,8 +41,8 @@ extension InboxService {
     }
 
     /// - Returns: false if the post is not known here, or has not changed.
-    func edit(_ note: Note, _ act: VerifiedActivity, _ transaction: inout BlogTransaction) async throws -> Bool {
-        let name = AccountName(act.person.name)
+    func edit(_ note: Note, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction) async throws -> Bool {
+        let name = AccountName(activity.person.name)
         let known = index.read { state -> (id: UInt64, tuple: UInt64, parent: KnownPost?)? in
             guard let id = state.federation.post(uri: note.id), state.author(ofPost: id) == name,
                 let tuple = state.limited[id]?.tuple
@@ -54,7 +54,7 @@ extension InboxService {
             note.updated ?? .max > limited.remote?.updated ?? 0
         else { return false }
         guard
-            var new = post(from: note, answering: known.parent, at: limited.remote?.answers, by: act.person)
+            var new = post(from: note, answering: known.parent, at: limited.remote?.answers, by: activity.person)
         else {
             // The new version is for nobody here. So the former text must not stay public.
             guard !limited.visibility.isClosed else { return false }

@@ -28,7 +28,7 @@ extension InboxService {
         let (note, author) = (fetched.note, fetched.author)
         for _ in 0..<Self.tries {
             switch try await presence(of: note.id) {
-            case .here(let id): return TupleID(id)
+            case .stored(let id): return TupleID(id)
             case .gone: return nil
             case .unknown: break
             }
@@ -54,20 +54,20 @@ extension InboxService {
     // MARK: - What is here
 
     enum Presence {
-        case here(UInt64)
+        case stored(UInt64)
         /// The post was here within the last days, and was deleted.
         case gone
         case unknown
     }
 
     func presence(of uri: String) async throws(Failure) -> Presence {
-        if let id = index.read({ $0.federation.post(uri: uri) }) { return .here(id) }
+        if let id = index.read({ $0.federation.post(uri: uri) }) { return .stored(id) }
         let mark = Template([.literal(.bytes(Self.mark(of: uri)))])
         let found = try await server.read(mark, from: FederationSpaces.marks, timeout: .none, consistency: .local)
         guard found.tuple != nil else { return .unknown }
         // Another server may have stored the post a moment ago.
         try await database.catchUp(.local)
-        return index.read { $0.federation.post(uri: uri) }.map { .here($0) } ?? .gone
+        return index.read { $0.federation.post(uri: uri) }.map { .stored($0) } ?? .gone
     }
 
     // MARK: - Marks
@@ -164,7 +164,7 @@ extension InboxService {
         }
         if found == nil, let uri {
             switch try await presence(of: uri) {
-            case .here: found = federation.post(uri: uri)
+            case .stored: found = federation.post(uri: uri)
             case .gone: break
             case .unknown:
                 transaction.add(.absent(space: FederationSpaces.marks, .init(exactly: [.bytes(Self.mark(of: uri))])))
@@ -218,7 +218,7 @@ extension InboxService {
     private static let factLease = Timeout.milliseconds(FederationLimits.postMilliseconds + FederationLimits.day)
 
     func lease(ofFactsAbout post: UInt64) -> Timeout {
-        index.read { $0.isMarkedHere(post) } ? .milliseconds(FederationLimits.markedPostMilliseconds) : Self.factLease
+        index.read { $0.isMarkedLocally(post) } ? .milliseconds(FederationLimits.markedPostMilliseconds) : Self.factLease
     }
 
     /// Says that a post answers another one.
@@ -250,7 +250,7 @@ extension BlogDatabase {
     }
 
     /// The ids by which other servers know their own posts among these. The index has only hashes of them.
-    func addresses(ofPostsElsewhere posts: [TupleID]) async throws(Failure) -> [String] {
+    func addresses(ofRemotePosts posts: [TupleID]) async throws(Failure) -> [String] {
         let tuples = index.read { state in
             posts.compactMap { state.federation.posts[$0.rawValue] == nil ? nil : state.limited[$0.rawValue]?.tuple }
         }

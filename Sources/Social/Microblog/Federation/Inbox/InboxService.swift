@@ -19,25 +19,25 @@ package struct InboxService: BlogService {
     private static let tries = 8
 
     /// Applies an act in one transaction, with its `SeenActivity`.
-    package func apply(_ act: VerifiedActivity) async -> Outcome {
+    package func apply(_ activity: VerifiedActivity) async -> Outcome {
         // An index that is being built may lack the post that is answered, edited or deleted.
         guard index.isCurrent else { return .later }
-        let applied: Void? = await log.attempt(to: "apply an incoming activity") { try await applyOrThrow(act) }
+        let applied: Void? = await log.attempt(to: "apply an incoming activity") { try await applyOrThrow(activity) }
         return applied == nil ? .later : .done
     }
 
-    private func applyOrThrow(_ act: VerifiedActivity) async throws {
-        if !act.deed.needsNoRoom, try await !hasRoom() {
+    private func applyOrThrow(_ activity: VerifiedActivity) async throws {
+        if !activity.kind.needsNoRoom, try await !hasRoom() {
             throw Failure(.limitReached, "the memory for remote data is full")
         }
-        if case .deleteAccount = act.deed { return try await federation.forget(act.person.id) }
+        if case .deleteAccount = activity.kind { return try await federation.forget(activity.person.id) }
         for attempt in 1...Self.tries {
             do {
-                if let transaction = try await transaction(for: act) { try await federation.run(transaction) }
+                if let transaction = try await transaction(for: activity) { try await federation.run(transaction) }
                 return
             } catch let failure as Failure where failure.code == .statementFailed {
                 // Either the act was applied before, or the data has changed since this server read it.
-                if try await isKnown(act.digest) { return }
+                if try await isKnown(activity.digest) { return }
                 if attempt == Self.tries { throw failure }
             }
         }
@@ -51,15 +51,15 @@ package struct InboxService: BlogService {
     }
 
     /// The transaction that applies an act; nil if the act has no effect.
-    private func transaction(for act: VerifiedActivity) async throws -> Transaction? {
-        let name = AccountName(act.person.name)
+    private func transaction(for activity: VerifiedActivity) async throws -> Transaction? {
+        let name = AccountName(activity.person.name)
         var transaction = BlogTransaction(federating: .nothing)
-        switch act.deed {
+        switch activity.kind {
         case .follow(let followed):
-            if let refusal = try await refusal(ofCopy: act, to: AccountName(followed)) { return refusal }
-            try await follow(AccountName(followed), act, &transaction)
-        case .post(let note, let answered): guard try await post(note, answered, act, &transaction) else { return nil }
-        case .edit(let note): guard try await edit(note, act, &transaction) else { return nil }
+            if let refusal = try await refusal(ofCopy: activity, to: AccountName(followed)) { return refusal }
+            try await follow(AccountName(followed), activity, &transaction)
+        case .post(let note, let answered): guard try await post(note, answered, activity, &transaction) else { return nil }
+        case .edit(let note): guard try await edit(note, activity, &transaction) else { return nil }
         case .delete(let uri): try await delete(uri, by: name, &transaction)
         case .like(let post):
             let fact = Fact.favourite(by: name, post: post.id, author: AccountName(post.author))
@@ -70,19 +70,19 @@ package struct InboxService: BlogService {
         case .block(let blocked): block(AccountName(blocked), by: name, &transaction)
         case .changeProfile: break
         case .deleteAccount: return nil
-        case .undo(let deed, let id): return undo(deed, id: id, act)
+        case .undo(let kind, let id): return undo(kind, id: id, activity)
         case .boostNote(let note): guard try await boost(note, by: name, &transaction) else { return nil }
-        case .accept(let follower): guard try await accept(AccountName(follower), act, &transaction) else { return nil }
+        case .accept(let follower): guard try await accept(AccountName(follower), activity, &transaction) else { return nil }
         case .reject(let follower): reject(AccountName(follower), by: name, &transaction)
-        case .move(let successor): guard try await move(to: successor, act, &transaction) else { return nil }
-        case .report(let report): guard try await store(report, from: act.person, &transaction) else { return nil }
+        case .move(let successor): guard try await move(to: successor, activity, &transaction) else { return nil }
+        case .report(let report): guard try await store(report, from: activity.person, &transaction) else { return nil }
         }
-        switch act.deed {
+        switch activity.kind {
         // A follow or move has stored the person already. Deletions are often of people whom nobody here knows, and a report is from a server.
         case .follow, .move, .delete, .report: break
-        default: try await federation.steps(toRemember: act.person, in: &transaction, isLinked: federation.isLinked(act.person.name))
+        default: try await federation.steps(toRemember: activity.person, in: &transaction, isLinked: federation.isLinked(activity.person.name))
         }
-        return SeenActivity.apply(transaction.steps, once: act.digest, id: act.id)
+        return SeenActivity.apply(transaction.steps, once: activity.digest, id: activity.id)
     }
 
     // MARK: - Follows
@@ -101,29 +101,29 @@ package struct InboxService: BlogService {
     /// Some servers send the very same activity when somebody follows again. They could not tell that this one was ignored, so they get a `Reject`, and
     /// the person can follow again a minute later.
     /// - Returns: nil for any other follow.
-    private func refusal(ofCopy act: VerifiedActivity, to followed: AccountName) async throws(Failure) -> Transaction? {
-        let follower = AccountName(act.person.name)
+    private func refusal(ofCopy activity: VerifiedActivity, to followed: AccountName) async throws(Failure) -> Transaction? {
+        let follower = AccountName(activity.person.name)
         func isMarked(_ digest: [UInt8]) async throws(Failure) -> Bool {
             let mark = Template([.literal(.bytes(digest))])
             return try await server.read(
                 mark, from: FederationSpaces.marks, timeout: .none, consistency: .local
             ).tuple != nil
         }
-        guard try await isMarked(Self.end(ofFollowOf: followed, by: follower)), try await isMarked(act.digest) else {
+        guard try await isMarked(Self.end(ofFollowOf: followed, by: follower)), try await isMarked(activity.digest) else {
             return nil
         }
         let fact = Fact.follow(by: follower, followed)
         let found = try await server.read(fact.template, from: fact.space, timeout: .none, consistency: .local)
         guard found.tuple == nil else { return nil }
         var reject = OutboxEntry(.reject, by: followed.text, isByServer: true)
-        (reject.to, reject.uri) = ([follower.text], act.id)
+        (reject.to, reject.uri) = ([follower.text], activity.id)
         return Transaction([.init(.always, [.absent(space: fact.space, .init(fact.template)), reject.step()])])
     }
 
-    private func follow(_ followed: AccountName, _ act: VerifiedActivity, _ transaction: inout BlogTransaction) async throws {
-        let follower = AccountName(act.person.name)
+    private func follow(_ followed: AccountName, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction) async throws {
+        let follower = AccountName(activity.person.name)
         let fact = Fact.follow(by: follower, followed)
-        let record = RemoteFollow(of: followed.text, by: follower.text, id: act.id)
+        let record = RemoteFollow(of: followed.text, by: follower.text, id: activity.id)
         let known = Transaction.TemplateExpression(
             RemoteFollow.template(of: followed.text, by: follower.text))
         let found = try await server.read(fact.template, from: fact.space, timeout: .none, consistency: .local)
@@ -131,7 +131,7 @@ package struct InboxService: BlogService {
         let follow: BlogTransaction.StepReference
         if found.tuple == nil {
             // Some servers send the very same activity when somebody follows again. Its mark is from the follow that has ended.
-            let mark = Template([.literal(.bytes(act.digest))])
+            let mark = Template([.literal(.bytes(activity.digest))])
             transaction.add(.takeIfAny(space: FederationSpaces.marks, .init(mark)))
             transaction.add(.absent(space: fact.space, .init(fact.template)))
             follow = transaction.add(.write(fact.fields, to: fact.space))
@@ -143,12 +143,12 @@ package struct InboxService: BlogService {
             let former = transaction.add(.read(space: FederationSpaces.people, known))
             transaction.add(.replace(former, with: record.fields))
         }
-        let person = try await federation.steps(toRemember: act.person, in: &transaction, isLinked: true)
+        let person = try await federation.steps(toRemember: activity.person, in: &transaction, isLinked: true)
         // Before anybody follows, the person must be there for good: otherwise, their inbox would be forgotten.
         if let person { _ = try await server.renew(person, in: FederationSpaces.people, lease: .forever) }
         guard !isWaiting else { return }
         var accept = OutboxEntry(.accept, by: followed.text, isByServer: true)
-        (accept.to, accept.uri) = ([follower.text], act.id)
+        (accept.to, accept.uri) = ([follower.text], activity.id)
         transaction.add(accept.step(object: follow.id))
     }
 
@@ -177,21 +177,21 @@ package struct InboxService: BlogService {
     /// Somebody elsewhere accepts a follow by a person here.
     /// - Returns: false if there is no such follow, or it was accepted before.
     private func accept(
-        _ follower: AccountName, _ act: VerifiedActivity, _ transaction: inout BlogTransaction
+        _ follower: AccountName, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction
     ) async throws(Failure) -> Bool {
-        let fact = Fact.follow(by: follower, AccountName(act.person.name))
+        let fact = Fact.follow(by: follower, AccountName(activity.person.name))
         // The answer may be faster than this server, which learns of the follow from another one.
         let follow = try await server.read(
             fact.template, from: fact.space, timeout: .none, consistency: .linearizable
         ).tuple
         guard let follow else { return false }
-        let known = RemoteFollow.template(of: act.person.name, by: follower.text)
+        let known = RemoteFollow.template(of: activity.person.name, by: follower.text)
         let former = try await server.read(
             known, from: FederationSpaces.people, timeout: .none, consistency: .local
         ).tuple
         if let former, former.id > follow.id { return false }
         let site = index.read { $0.federation.site?.person(follower.text) } ?? ""
-        let record = RemoteFollow(of: act.person.name, by: follower.text, id: "\(site)#follows/\(follow.id)")
+        let record = RemoteFollow(of: activity.person.name, by: follower.text, id: "\(site)#follows/\(follow.id)")
         transaction.add(.read(space: fact.space, .init(fact.template)))
         transaction.add(.takeIfAny(space: FederationSpaces.people, .init(known)))
         transaction.add(.write(record.fields, to: FederationSpaces.people))
@@ -243,11 +243,11 @@ package struct InboxService: BlogService {
 
     // MARK: - Undoing
 
-    private func undo(_ deed: VerifiedActivity.Deed, id: String, _ act: VerifiedActivity) -> Transaction? {
-        let name = AccountName(act.person.name)
+    private func undo(_ kind: VerifiedActivity.Kind, id: String, _ activity: VerifiedActivity) -> Transaction? {
+        let name = AccountName(activity.person.name)
         var more: [Transaction.Step] = []
         let fact: Fact
-        switch deed {
+        switch kind {
         case .follow(let followed):
             fact = .follow(by: name, AccountName(followed))
             more.append(Self.endOfFollow(of: AccountName(followed), by: name))
@@ -262,7 +262,7 @@ package struct InboxService: BlogService {
             return nil
         }
         let taken = Transaction.Guard.take(space: fact.space, .init(fact.template))
-        return SeenActivity.undo(taken, more, once: act.digest, id: id)
+        return SeenActivity.undo(taken, more, once: activity.digest, id: id)
     }
 }
 

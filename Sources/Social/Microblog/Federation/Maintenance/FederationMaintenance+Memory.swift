@@ -60,7 +60,7 @@ extension FederationMaintenance {
     }
 }
 
-extension VerifiedActivity.Deed {
+extension VerifiedActivity.Kind {
     /// Whether the deed removes more than it stores, or answers somebody here. Such deeds are applied however full the memory is.
     var needsNoRoom: Bool {
         switch self {

@@ -11,7 +11,7 @@ struct FederationMaintenance: BlogService {
     /// Runs until the task is cancelled: makes the key and names the cluster after federation was turned on, tells followers after it was turned off,
     /// and keeps the numbers of people, posts and marks within their limits.
     func run() async {
-        var (nextTidying, pauses) = (ContinuousClock.now, BackOff(from: .seconds(1), upTo: .seconds(4)))
+        var (nextPruning, pauses) = (ContinuousClock.now, BackOff(from: .seconds(1), upTo: .seconds(4)))
         while !Task.isCancelled {
             guard index.isCurrent, let setting = federation.setting else {
                 await waitForSetting()
@@ -25,8 +25,8 @@ struct FederationMaintenance: BlogService {
                 // The cluster does not announce the end of an overload, so wait longer each time.
                 await Task.pause(for: pauses.next())
             }
-            if ContinuousClock.now >= nextTidying, await log.attempt(to: "prune remote data", { try await tidy(at: clock.now) }) != nil {
-                nextTidying = .now + .seconds(600)
+            if ContinuousClock.now >= nextPruning, await log.attempt(to: "prune remote data", { try await prune(at: clock.now) }) != nil {
+                nextPruning = .now + .seconds(600)
             }
             // Nothing announces these chores. To look for them costs no message to another server.
             let isBusy = setting.state == .on || index.read { !$0.federation.followers.isEmpty }
@@ -113,11 +113,11 @@ BlogTransaction(
         for (name, follower, follow) in follows {
             let record = RemoteFollow(of: name.text, by: follower.text, id: follow.id)
             let fact = Fact.follow(by: follower, name)
-            var act = OutboxEntry(.reject, by: name.text, isByServer: true, object: follow.tuple)
-            (act.to, act.uri) = ([follower.text], follow.id)
+            var entry = OutboxEntry(.reject, by: name.text, isByServer: true, object: follow.tuple)
+            (entry.to, entry.uri) = ([follower.text], follow.id)
             steps += [
                 .take(space: FederationSpaces.people, .init(exactly: record.fields)),
-                .takeIfAny(space: fact.space, .init(fact.template)), act.step(),
+                .takeIfAny(space: fact.space, .init(fact.template)), entry.step(),
             ]
         }
         try await database.commit(BlogTransaction(steps, federating: .nothing))
@@ -164,7 +164,7 @@ BlogTransaction(
 
     /// Deletes the oldest data from elsewhere where there is too much of it. Writes nothing otherwise.
     /// - now: milliseconds since 1970.
-    func tidy(at now: UInt64) async throws {
+    func prune(at now: UInt64) async throws {
         for id in index.read(\.peopleToForget) { _ = try await server.take(TupleID(id), from: FederationSpaces.people) }
         let marks = Template([.type(.bytes)])
         let count = Int(clamping: try await server.count(marks, in: FederationSpaces.marks, consistency: .local).count)
@@ -176,7 +176,7 @@ BlogTransaction(
             excess -= taken
         }
         // Users can write acts that never expire. Nobody sends them after a week.
-        let old = Page(limit: 1, before: clock.firstID(at: now - min(now, 2 * FederationLimits.actMilliseconds)))
+        let old = Page(limit: 1, before: clock.firstID(at: now - min(now, 2 * FederationLimits.outboxMilliseconds)))
         guard
             try await !server.readAll(
                 OutboxEntry.template, from: FederationSpaces.out, page: old, consistency: .local

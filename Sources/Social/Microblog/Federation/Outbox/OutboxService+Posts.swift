@@ -19,7 +19,7 @@ extension OutboxService {
 
     /// The page of a quoted post on another server. Visitors of this site do not see such posts here.
     /// - Returns: nil if the post is from here, or not for everybody.
-    package func pageElsewhere(ofQuoted quote: Quote?) async throws -> String? {
+    package func remotePage(ofQuoted quote: Quote?) async throws -> String? {
         guard let quote else { return nil }
         let tuple = index.read { state -> UInt64? in
             let id = quote.post.rawValue
@@ -40,7 +40,7 @@ extension OutboxService {
             guard index.hasReached(try await database.catchUp(.local)) else { throw BlogError.reading }
         }
         let author = index.read { state -> AccountName? in
-            guard let author = state.author(ofPost: id.rawValue), state.isActiveHere(author),
+            guard let author = state.author(ofPost: id.rawValue), state.isActiveLocal(author),
                 isSent ? state.isSent(id.rawValue) : state.isPublic(id.rawValue)
             else { return nil }
             return author

@@ -2,16 +2,16 @@ import Federation
 import TupleSpace
 
 extension OutboxService: Recipients {
-    package func hosts(for act: OutboxEntry) -> Set<String> { index.read { $0.hosts(for: act) } }
+    package func hosts(for entry: OutboxEntry) -> Set<String> { index.read { $0.hosts(for: entry) } }
 
-    package func isRecipient(_ host: String, of act: OutboxEntry) -> Bool {
-        index.read { !$0.recipients(of: act, at: host, limit: 1).isEmpty }
+    package func isRecipient(_ host: String, of entry: OutboxEntry) -> Bool {
+        index.read { !$0.recipients(of: entry, at: host, limit: 1).isEmpty }
     }
 
     /// The people at one server to whose inboxes an act goes. If they share an inbox, this is only one of them.
-    package func addressees(of act: OutboxEntry, at host: String) -> [RemotePerson] {
+    package func addressees(of entry: OutboxEntry, at host: String) -> [RemotePerson] {
         var inboxes: Set<String> = []
-        return index.read { $0.recipients(of: act, at: host) }.filter {
+        return index.read { $0.recipients(of: entry, at: host) }.filter {
             inboxes.insert($0.sharedInbox ?? $0.inbox).inserted
         }
     }
@@ -26,14 +26,14 @@ extension BlogIndex.State {
         var names: [AccountName] = []
     }
 
-    private func audience(of act: OutboxEntry) -> Audience {
-        switch act.action {
+    private func audience(of entry: OutboxEntry) -> Audience {
+        switch entry.action {
         case .post, .edit:
-            let post = act.object
+            let post = entry.object
             // The index may get the post later. The recipients are looked up again before anything is sent.
             guard let author = author(ofPost: post) else { return Audience(hasFollowers: true) }
             // Programs may write acts about posts of others.
-            guard author.text == act.person else { return Audience() }
+            guard author.text == entry.person else { return Audience() }
             if let limited = limited[post], limited.visibility.isClosed {
                 guard isSent(post) else { return Audience() }
                 return Audience(hasFollowers: limited.visibility == .private, names: Array(limited.audience))
@@ -42,11 +42,11 @@ extension BlogIndex.State {
             let others = [claims?.parent?.author, claims?.quoted.flatMap(author(ofPost:))].compactMap { $0 }
             return Audience(hasFollowers: true, names: (federation.mentions[post] ?? []) + others)
         case .boost, .undoBoost:
-            return Audience(hasFollowers: true, names: [author(ofPost: act.post)].compactMap { $0 })
-        case .like, .undoLike: return Audience(names: [author(ofPost: act.post)].compactMap { $0 })
+            return Audience(hasFollowers: true, names: [author(ofPost: entry.post)].compactMap { $0 })
+        case .like, .undoLike: return Audience(names: [author(ofPost: entry.post)].compactMap { $0 })
         case .profile, .move: return Audience(hasFollowers: true)
-        case .delete where act.isForFollowers:
-            return Audience(hasFollowers: true, names: act.to.map { AccountName($0) })
+        case .delete where entry.isForFollowers:
+            return Audience(hasFollowers: true, names: entry.to.map { AccountName($0) })
         case .delete, .deleteAccount: return Audience(isEverybody: true)
         case .deleting, .follow, .undoFollow, .block, .undoBlock, .accept, .reject, .report: return Audience()
         }
@@ -54,16 +54,16 @@ extension BlogIndex.State {
 
     /// The people to whom alone an act goes; nil if its audience decides. Users can write any names into their acts, so these count only where they
     /// must: for the person who is blocked.
-    private func named(by act: OutboxEntry) -> [AccountName]? {
-        guard !act.to.isEmpty, !act.isForFollowers, act.isByServer || [.block, .undoBlock].contains(act.action) else {
+    private func named(by entry: OutboxEntry) -> [AccountName]? {
+        guard !entry.to.isEmpty, !entry.isForFollowers, entry.isByServer || [.block, .undoBlock].contains(entry.action) else {
             return nil
         }
-        let names = act.to.map { AccountName($0) }
-        guard [.post, .edit].contains(act.action), limited.visibility(of: act.object)?.isClosed ?? false else {
+        let names = entry.to.map { AccountName($0) }
+        guard [.post, .edit].contains(entry.action), limited.visibility(of: entry.object)?.isClosed ?? false else {
             return names
         }
         // These people were unknown when the post was written. An edit may have removed their names since.
-        return isSent(act.object) ? names.filter { isAddressed(by: act.object, $0) } : []
+        return isSent(entry.object) ? names.filter { isAddressed(by: entry.object, $0) } : []
     }
 
     /// Whether a post that is not for everybody names this person elsewhere.
@@ -78,7 +78,7 @@ extension BlogIndex.State {
     }
 
     /// The people elsewhere whom a post that is not for everybody names, in alphabetical order.
-    func peopleElsewhere(whoHave post: UInt64) -> [AccountName] {
+    func remoteUsers(whoHave post: UInt64) -> [AccountName] {
         let audience = (limited[post]?.audience ?? []).filter(\.isRemote)
         var people = Set(audience.compactMap { federation.account(named: $0)?.name })
         // Somebody may have written another name of the same person, such as `bea@www.b.example`.
@@ -90,49 +90,49 @@ extension BlogIndex.State {
     }
 
     /// Whether this person elsewhere may read a post, as far as this site decides that.
-    func mayReadElsewhere(_ post: UInt64, _ name: AccountName) -> Bool {
+    func remoteUserMayRead(_ post: UInt64, _ name: AccountName) -> Bool {
         guard let author = author(ofPost: post) else { return false }
         // The author's server may have sent the post to several others.
         if federation.posts[post] != nil { return true }
         guard !blocks(author, name) else { return false }
         if isPublic(post) { return true }
-        guard limited.visibility(of: post)?.isClosed ?? false, mayBeElsewhere(post) else { return false }
+        guard limited.visibility(of: post)?.isClosed ?? false, mayBeFederated(post) else { return false }
         return isAddressed(by: post, name)
             || limited.visibility(of: post) == .private && followers[author]?[name] != nil
     }
 
     /// The people elsewhere who followed the author of an act before it. Those who wait for an answer do not count.
-    private func isFollower(_ name: AccountName, before act: OutboxEntry) -> Bool {
-        beginning(ofFollowOf: AccountName(act.person), by: name).map { $0 < act.id } ?? false
+    private func isFollower(_ name: AccountName, before entry: OutboxEntry) -> Bool {
+        beginning(ofFollowOf: AccountName(entry.person), by: name).map { $0 < entry.id } ?? false
     }
 
-    func hosts(for act: OutboxEntry) -> Set<String> {
-        let isReached = isReached(by: act)
+    func hosts(for entry: OutboxEntry) -> Set<String> {
+        let isReached = isReached(by: entry)
         func hosts(_ names: some Sequence<AccountName>) -> Set<String> {
             names.reduce(into: []) { hosts, name in
                 guard let person = federation.account(named: name)?.remote, !hosts.contains(person.host) else { return }
                 if isReached(person) { hosts.insert(person.host) }
             }
         }
-        if let named = named(by: act) { return hosts(named) }
-        let audience = audience(of: act)
+        if let named = named(by: entry) { return hosts(named) }
+        let audience = audience(of: entry)
         if audience.isEverybody {
             return Set(
                 federation.hosts.lazy.filter { host, people in
-                    people.values.contains { $0 < act.id } && !federation.isBlocked(host)
+                    people.values.contains { $0 < entry.id } && !federation.isBlocked(host)
                 }.map(\.key))
         }
         guard audience.hasFollowers else { return hosts(audience.names) }
-        let followers = (federation.followers[AccountName(act.person)] ?? [:]).keys.lazy.filter {
-            isFollower($0, before: act)
+        let followers = (federation.followers[AccountName(entry.person)] ?? [:]).keys.lazy.filter {
+            isFollower($0, before: entry)
         }
         return hosts(audience.names).union(hosts(followers))
     }
 
     /// The people at one server who receive an act.
-    func recipients(of act: OutboxEntry, at host: String, limit: Int = .max) -> [RemotePerson] {
+    func recipients(of entry: OutboxEntry, at host: String, limit: Int = .max) -> [RemotePerson] {
         guard let people = federation.hosts[host], !people.isEmpty else { return [] }
-        let (named, audience, isReached) = (named(by: act), audience(of: act), isReached(by: act))
+        let (named, audience, isReached) = (named(by: entry), audience(of: entry), isReached(by: entry))
         let names = Set((named ?? audience.names).compactMap { federation.account(named: $0)?.name })
         let hasFollowers = named == nil && audience.hasFollowers
         guard hasFollowers || named == nil && audience.isEverybody else {
@@ -142,8 +142,8 @@ extension BlogIndex.State {
         }
         func isMeant(_ name: AccountName, since tuple: UInt64) -> Bool {
             if names.contains(name) { return true }
-            if named == nil, audience.isEverybody { return tuple < act.id }
-            return hasFollowers && isFollower(name, before: act)
+            if named == nil, audience.isEverybody { return tuple < entry.id }
+            return hasFollowers && isFollower(name, before: entry)
         }
         return Array(
             people.lazy.filter { isMeant($0.key, since: $0.value) }.compactMap {
@@ -153,12 +153,12 @@ extension BlogIndex.State {
     }
 
     /// Returns a test whether anything may pass between the person who acts and somebody elsewhere.
-    private func isReached(by act: OutboxEntry) -> (RemotePerson) -> Bool {
-        let person = AccountName(act.person)
+    private func isReached(by entry: OutboxEntry) -> (RemotePerson) -> Bool {
+        let person = AccountName(entry.person)
         // The other server must learn of the block itself.
         let isDespiteBlock =
-            [.block, .undoBlock, .undoFollow, .reject, .deleteAccount].contains(act.action)
-            || act.action == .delete && !act.isForFollowers
+            [.block, .undoBlock, .undoFollow, .reject, .deleteAccount].contains(entry.action)
+            || entry.action == .delete && !entry.isForFollowers
         return { other in
             !federation.isBlocked(other) && (isDespiteBlock || !blocks(person, AccountName(other.name)))
         }

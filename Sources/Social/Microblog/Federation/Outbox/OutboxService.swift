@@ -25,7 +25,7 @@ package struct OutboxService: BlogService {
     /// Everything from which a `DeliveryScheduler` begins, and everything that happens after that. The news end if this server is too busy to read them. Then
     /// begin again with a new courier.
     package func outgoing() async throws -> (
-        acts: [OutboxEntry], hosts: [HostRecord], late: [LateRecord], news: AsyncStream<OutgoingNews>
+        entries: [OutboxEntry], hosts: [HostRecord], late: [LateRecord], news: AsyncStream<OutgoingNews>
     ) {
         // An index that is being built anew does not know the people whom new posts mention.
         guard index.isCurrent else { throw BlogError.reading }
@@ -41,8 +41,8 @@ package struct OutboxService: BlogService {
         let newest = stored.last?.id ?? TupleID(0)
         let listening = Task {
             await withTaskGroup(of: Void.self) { group in
-                group.addTask { await log.attempt(to: "follow the outbox") { try await tell(ofActsAfter: newest, from: start, continuation) } }
-                group.addTask { await log.attempt(to: "follow the unreachable instances") { try await tell(ofHostsHeardFrom: start, continuation) } }
+                group.addTask { await log.attempt(to: "follow the outbox") { try await forward(entriesAfter: newest, from: start, continuation) } }
+                group.addTask { await log.attempt(to: "follow the unreachable instances") { try await forward(hostsHeardFrom: start, continuation) } }
                 await group.next()
                 group.cancelAll()
             }
@@ -53,8 +53,8 @@ package struct OutboxService: BlogService {
     }
 
     /// - newest: the last act that the courier knows already.
-    private func tell(
-        ofActsAfter newest: TupleID, from start: Position, _ news: AsyncStream<OutgoingNews>.Continuation
+    private func forward(
+        entriesAfter newest: TupleID, from start: Position, _ news: AsyncStream<OutgoingNews>.Continuation
     ) async throws {
         let events = try await server.events(
             matching: OutboxEntry.template, in: FederationSpaces.out, after: start)
@@ -68,14 +68,14 @@ package struct OutboxService: BlogService {
                     guard Self.isHeard(news.yield(.removed(event.tuple.id.rawValue))) else { return }
                     continue
                 }
-                guard event.tuple.id > newest, let act = OutboxEntry(event.tuple) else { continue }
-                guard Self.isHeard(news.yield(.written(act))) else { return }
+                guard event.tuple.id > newest, let entry = OutboxEntry(event.tuple) else { continue }
+                guard Self.isHeard(news.yield(.written(entry))) else { return }
             }
         }
     }
 
-    private func tell(
-        ofHostsHeardFrom start: Position, _ news: AsyncStream<OutgoingNews>.Continuation
+    private func forward(
+        hostsHeardFrom start: Position, _ news: AsyncStream<OutgoingNews>.Continuation
     ) async throws {
         for heard in try await database.readAll(HeardRecord.template, from: FederationSpaces.hosts) {
             if let heard = HeardRecord(heard.tuple.fields) { _ = news.yield(.heard(heard.host)) }
@@ -108,7 +108,7 @@ package struct OutboxService: BlogService {
             HeardRecord.template, from: FederationSpaces.hosts, timeout: .none, consistency: .local)
         if heard.tuple != nil { return true }
         // Users can write anything here. The courier never settles what is no act.
-        var page = Page(limit: 100, after: settled.map { TupleID($0.act) })
+        var page = Page(limit: 100, after: settled.map { TupleID($0.entry) })
         while true {
             let (tuples, next, _) = try await server.readAll(
                 OutboxEntry.template, from: FederationSpaces.out, page: page, consistency: .local)

@@ -2,7 +2,7 @@ import Federation
 import TupleSpace
 
 /// A person on another server, as `Account` has them.
-struct Elsewhere: Equatable, Sendable {
+struct RemoteData: Equatable, Sendable {
     var person: RemotePerson
     /// The paths at which our servers show the pictures; nil if there are none.
     var avatar: String?
@@ -11,23 +11,23 @@ struct Elsewhere: Equatable, Sendable {
 
 extension Account {
     /// The person's data if they have their account on another server.
-    package var remote: RemotePerson? { elsewhere?.person }
+    package var remote: RemotePerson? { remoteData?.person }
 
     /// The id and the page of somebody elsewhere; nil for people here.
-    package var idElsewhere: String? { remote?.id }
-    package var pageElsewhere: String? {
+    package var remoteID: String? { remote?.id }
+    package var remotePage: String? {
         remote.map { $0.url.hasPrefix("https://") ? $0.url : $0.id }
     }
 
     /// The path at which our servers show the picture of somebody elsewhere.
-    package var remoteAvatar: String? { elsewhere?.avatar }
-    package var remoteHeader: String? { elsewhere?.header }
+    package var remoteAvatar: String? { remoteData?.avatar }
+    package var remoteHeader: String? { remoteData?.header }
 
     /// Shows no pictures of somebody elsewhere, because a rule refuses them.
     mutating func hideRemotePictures() {
-        guard var elsewhere else { return }
-        (elsewhere.avatar, elsewhere.header) = (nil, nil)
-        self.elsewhere = elsewhere
+        guard var remoteData else { return }
+        (remoteData.avatar, remoteData.header) = (nil, nil)
+        self.remoteData = remoteData
     }
 
     /// The user name without the host.
@@ -51,7 +51,7 @@ extension Account {
             guard let url, let secret, url.hasPrefix("https://") else { return nil }
             return ProxiedPicture.path(of: url, secret: secret)
         }
-        elsewhere = Elsewhere(person: person, avatar: path(person.avatar), header: path(person.header))
+        remoteData = RemoteData(person: person, avatar: path(person.avatar), header: path(person.header))
     }
 
     /// The number of characters of a display name that are shown. Other servers allow longer ones than we do.

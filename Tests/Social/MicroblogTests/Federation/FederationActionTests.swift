@@ -4,22 +4,22 @@ import Testing
 import TupleSpace
 
 @Suite("What other servers learn of people here")
-struct FederationDeedTests {
+struct FederationActionTests {
     @Test("posts, edits and deletions are told in their own transactions, and an undone deletion is not")
     func posts() async throws {
         try await FederatedMicroblog.use { site in
             let post = try await site.post("hello")
             try await site.blog.posts.edit(post, "hello again", PostDetails(), as: site.bob)
-            let told = try await site.takeActs()
+            let told = try await site.takeEntries()
             #expect(told.map(\.action) == [.post, .edit] && told.allSatisfy { $0.object == post.rawValue })
             #expect(told.allSatisfy { $0.person == "bob" && !$0.isByServer })
             try await site.blog.posts.delete(post, canUndo: true, as: site.bob)
             let server = site.blog.database.server
             #expect(try await server.count(OutboxEntry.template, in: FederationSpaces.out).count == 1)
             try await site.blog.posts.restore(post, as: site.bob)
-            #expect(try await site.takeActs().isEmpty)
+            #expect(try await site.takeEntries().isEmpty)
             try await site.blog.posts.delete(post, as: site.bob)
-            let deletion = try #require(try await site.takeActs().first)
+            let deletion = try #require(try await site.takeEntries().first)
             #expect(deletion.action == .deleting && deletion.object == post.rawValue && deletion.person == "bob")
         }
     }
@@ -29,10 +29,10 @@ struct FederationDeedTests {
         try await FederatedMicroblog.use { site in
             _ = try await site.post("hello")
             let post = try await site.post("hello")
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             try await site.blog.posts.edit(post, "hi", PostDetails(), as: site.bob)
             // The second one comes after the new text.
-            #expect(try await site.takeActs().map(\.action) == [.edit, .edit])
+            #expect(try await site.takeEntries().map(\.action) == [.edit, .edit])
         }
     }
 
@@ -63,7 +63,7 @@ struct FederationDeedTests {
             #expect(try await site.outbox.publicPost(imported, isSent: false) != nil)
             let raw = Post.tuple(user: "bob", topic: "tea", message: "raw")
             _ = try await site.test.raw("bob").write(raw, to: BlogSpaces.posts, key: nil)
-            #expect(try await site.takeActs().isEmpty)
+            #expect(try await site.takeEntries().isEmpty)
         }
     }
 
@@ -73,19 +73,19 @@ struct FederationDeedTests {
             let own = try await site.post("hello")
             await site.receive(.post(try FederatedMicroblog.note("hi"), answers: try site.known(own)))
             let answer = try #require(site.federation.post(uri: "https://b.example/p/1"))
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             let (posts, alice) = (site.blog.posts, site.alice)
             for isSet in [true, false] { try await posts.mark(own, .favourite, isSet, as: alice) }
-            #expect(try await site.takeActs().isEmpty, "a like of a post here")
+            #expect(try await site.takeEntries().isEmpty, "a like of a post here")
             for mark in [Mark.favourite, .boost] {
                 for isSet in [true, false] { try await posts.mark(TupleID(answer.id), mark, isSet, as: alice) }
             }
-            let acts = try await site.takeActs()
-            #expect(acts.map(\.action) == [.like, .undoLike, .boost, .undoBoost])
-            #expect(acts.allSatisfy { $0.post == answer.id && $0.person == "alice" && $0.object > answer.id })
+            let entries = try await site.takeEntries()
+            #expect(entries.map(\.action) == [.like, .undoLike, .boost, .undoBoost])
+            #expect(entries.allSatisfy { $0.post == answer.id && $0.person == "alice" && $0.object > answer.id })
             // An undone activity names the same tuple.
-            #expect(acts[0].object == acts[1].object && acts[2].object == acts[3].object)
-            #expect(site.outbox.hosts(for: acts[0]) == ["b.example"])
+            #expect(entries[0].object == entries[1].object && entries[2].object == entries[3].object)
+            #expect(site.outbox.hosts(for: entries[0]) == ["b.example"])
         }
     }
 
@@ -94,7 +94,7 @@ struct FederationDeedTests {
         try await FederatedMicroblog.use { site in
             await site.receive(.follow("bob"))
             #expect(site.blog.timelines.accounts(like: "@Bea@b.example", limit: 9, for: "alice").count == 1)
-            _ = try await site.takeActs()
+            _ = try await site.takeEntries()
             var profile = site.bob.account.profile
             profile.note = "tea"
             _ = try await site.blog.accounts.update(profile, of: site.bob)
@@ -102,12 +102,12 @@ struct FederationDeedTests {
                 _ = try await site.blog.accounts.setStanding(standing, of: "bob", by: site.alice)
             }
             try await site.blog.accounts.deleteAccounts(["bob"], by: site.alice, password: TestMicroblog.password)
-            let acts = try await site.takeActs()
-            #expect(acts.map(\.action) == [.profile, .profile, .profile, .deleteAccount])
-            #expect(acts.allSatisfy { $0.person == "bob" && $0.object == site.bob.account.id.rawValue })
+            let entries = try await site.takeEntries()
+            #expect(entries.map(\.action) == [.profile, .profile, .profile, .deleteAccount])
+            #expect(entries.allSatisfy { $0.person == "bob" && $0.object == site.bob.account.id.rawValue })
             // The follow is gone, and that server still learns why.
             #expect(!site.federation.isLinked("bea@b.example"))
-            let last = try #require(acts.last)
+            let last = try #require(entries.last)
             #expect(site.outbox.hosts(for: last) == ["b.example"])
         }
     }

@@ -2,7 +2,7 @@ import TupleSpace
 
 /// Something that people did after the backup from which the site was restored, so that the restore undid it. Kept as `("undone", map)` in the
 /// settings.
-package struct UndoneDeed: Equatable, Sendable, Identifiable {
+package struct UndoneAction: Equatable, Sendable, Identifiable {
     package enum Kind: String, Sendable, CaseIterable {
         // In the order in which admins see them.
         case deletedAccount = "deleted account"

@@ -4,23 +4,23 @@ import TupleSpace
 /// Which posts other servers may know, and which acts they learn of.
 extension BlogIndex.State {
     /// Whether an account here has exactly this name.
-    func isFromHere(_ name: AccountName) -> Bool { accounts[name.key]?.name == name }
+    func isLocal(_ name: AccountName) -> Bool { accounts[name.key]?.name == name }
 
     /// Whether this account is also active. Other servers get no documents of suspended people.
-    func isActiveHere(_ name: AccountName) -> Bool { isFromHere(name) && accounts[name.key]?.standing == .active }
+    func isActiveLocal(_ name: AccountName) -> Bool { isLocal(name) && accounts[name.key]?.standing == .active }
 
     /// Whether the person counts as one of this site. Without posts from other servers, all people do.
-    func isHere(_ person: BlogIndex.Person) -> Bool { federation.posts.isEmpty || !person.name.isRemote }
+    func isLocalUser(_ person: BlogIndex.Person) -> Bool { federation.posts.isEmpty || !person.name.isRemote }
 
     /// Whether the post is by an account here, and everybody may read it. Other servers can fetch only such posts.
     func isPublic(_ post: UInt64) -> Bool {
         guard federation.posts[post] == nil, let author = author(ofPost: post) else { return false }
-        return isFromHere(author) && isForAll(post)
+        return isLocal(author) && isForAll(post)
     }
 
     /// Whether a post by somebody here is sent to other servers. Posts that are not public are sent only to their readers there.
     func isSent(_ post: UInt64) -> Bool {
-        guard federation.posts[post] == nil, let author = author(ofPost: post), isFromHere(author) else { return false }
+        guard federation.posts[post] == nil, let author = author(ofPost: post), isLocal(author) else { return false }
         guard let limited = limited[post] else { return isForAll(post) }
         guard !limited.isBackfilled, !isPrivate(topic: limited.topic) else { return false }
         switch limited.visibility {
@@ -33,8 +33,8 @@ extension BlogIndex.State {
 
     /// Whether other servers may have a post by somebody here, so that they must learn of its deletion. Its topic may have become private since, and
     /// its author may no longer approve followers.
-    func mayBeElsewhere(_ post: UInt64) -> Bool {
-        guard federation.posts[post] == nil, let place = posts[post], isFromHere(people[Int(place.author)].name) else {
+    func mayBeFederated(_ post: UInt64) -> Bool {
+        guard federation.posts[post] == nil, let place = posts[post], isLocal(people[Int(place.author)].name) else {
             return false
         }
         let limited = limited[post]
@@ -65,11 +65,11 @@ extension BlogIndex.State {
         case .changeProfile(let name, let account): return [profile(of: name).step(object: account?.id)]
         case .deleteAccount(let name, let account): return [makeEntry(.deleteAccount, by: name).step(object: account.id)]
         case .delete(let id, let author):
-            guard mayBeElsewhere(id.rawValue) else { return [] }
+            guard mayBeFederated(id.rawValue) else { return [] }
             var entry = makeEntry(.deleting, by: author, on: id)
             // Nobody else may learn that there was such a post. Its id tells when it was written.
             if let visibility = limited.visibility(of: id.rawValue), visibility.isClosed {
-                entry.to = peopleElsewhere(whoHave: id.rawValue).map(\.text)
+                entry.to = remoteUsers(whoHave: id.rawValue).map(\.text)
                 entry.isForFollowers = visibility == .private
                 if entry.to.isEmpty, !entry.isForFollowers { return [] }
             }
@@ -112,7 +112,7 @@ extension BlogIndex.State {
 
     /// Whether other servers learn of a new post.
     private func mayLeave(_ post: Post?) -> Bool {
-        guard let post, !post.isBackfilled, isFromHere(post.user) else { return false }
+        guard let post, !post.isBackfilled, isLocal(post.user) else { return false }
         switch post.visibility {
         case .public, .unlisted: break
         case .private: guard post.limited?.isShared ?? false, requests.approves(post.user) else { return false }

@@ -11,18 +11,18 @@ extension PictureService {
     private var claim: Claim { Claim([.string("portraits")], in: BlogSpaces.settings, of: database) }
 
     /// - pause: the time after which to look again. An earlier release may still be running at another server.
-    func shapePortraits(every pause: Duration = .seconds(3_600)) async {
+    func resizeProfilePictures(every pause: Duration = .seconds(3_600)) async {
         var done: Set<UInt64> = []
         while !Task.isCancelled {
             let isReady = await blobs.isOpen() && index.isComplete
-            if isReady { await shapePortraits(except: &done) }
+            if isReady { await resizeProfilePictures(except: &done) }
             await Task.pause(for: isReady ? pause : min(pause, .seconds(10)))
         }
     }
 
     /// - done: pictures that were tried before. Those that cannot be read stay as they are.
-    func shapePortraits(except done: inout Set<UInt64>) async {
-        let large = index.read { $0.largePortraits() }.filter { !done.contains($0.id) }
+    func resizeProfilePictures(except done: inout Set<UInt64>) async {
+        let large = index.read { $0.largeProfilePictures() }.filter { !done.contains($0.id) }
         let claim = claim
         guard !large.isEmpty, await log.attempt(to: "take a claim", { try await claim.take(for: Self.lease) }) == true else { return }
         let new = await claim.extended(by: Self.lease) { await shape(large) }
@@ -74,7 +74,7 @@ extension PictureService {
 
 extension BlogIndex.State {
     /// Avatars and headers that are larger than apps need, or have another shape. A picture that a post shows, too, stays as it is.
-    fileprivate func largePortraits() -> [(id: UInt64, use: PictureRequest.Use)] {
+    fileprivate func largeProfilePictures() -> [(id: UInt64, use: PictureRequest.Use)] {
         accounts.values.flatMap { account -> [(UInt64, PictureRequest.Use)] in
             let pictures = [(account.profile.avatar, PictureRequest.Use.avatar), (account.profile.header, .header)]
             return pictures.compactMap { picture, use in

@@ -4,7 +4,7 @@ import TupleJSON
 import TupleSpace
 
 /// The documents that are being sent. Each is made once for all recipients.
-actor ActDocuments {
+actor OutboxDocuments {
     /// Posts may be edited or closed, so a later try gets a new document.
     private static let memory = Duration.seconds(10)
     /// How old a post may become while its server looks for unknown people whom it mentions, in milliseconds.
@@ -16,26 +16,26 @@ actor ActDocuments {
     init(_ documents: SiteDocuments) { self.documents = documents }
 
     /// - Returns: nil if there is nothing to send any more.
-    func document(of act: OutboxEntry) async throws -> [UInt8]? {
+    func document(of entry: OutboxEntry) async throws -> [UInt8]? {
         let now = ContinuousClock.now
         made = made.filter { $0.value.end > now }
-        if let known = made[act.id] { return try await known.document.value }
+        if let known = made[entry.id] { return try await known.document.value }
         let task = Task { [documents] in
-            try await waitForMentions(in: act)
-            return try await documents.activity(for: act)?.json(at: documents.site).bytes
+            try await waitForMentions(in: entry)
+            return try await documents.activity(for: entry)?.json(at: documents.site).bytes
         }
-        made[act.id] = (task, now + Self.memory)
+        made[entry.id] = (task, now + Self.memory)
         do { return try await task.value } catch {
-            made[act.id] = nil
+            made[entry.id] = nil
             throw error
         }
     }
 
     /// Other servers accept a post once. If the document lacked somebody there, they would never learn of the mention.
-    private func waitForMentions(in act: OutboxEntry) async throws {
-        let (outbox, post) = (documents.microblog.outbox, TupleID(act.object))
-        let end = TupleID(act.id).milliseconds + Self.timeout
-        guard [.post, .edit].contains(act.action), act.to.isEmpty, documents.microblog.clock.now < end,
+    private func waitForMentions(in entry: OutboxEntry) async throws {
+        let (outbox, post) = (documents.microblog.outbox, TupleID(entry.object))
+        let end = TupleID(entry.id).milliseconds + Self.timeout
+        guard [.post, .edit].contains(entry.action), entry.to.isEmpty, documents.microblog.clock.now < end,
             try await outbox.publicPost(post, isSent: true) != nil
         else { return }
         for _ in 0..<30 where documents.microblog.clock.now < end && !outbox.unknownPeople(in: post).isEmpty {
