@@ -92,8 +92,10 @@ package final class Microblog: Sendable {
         federation = FederationService(database: database, place: settings.place)
         inbox = InboxService(database: database, federation: federation, moderation: moderation)
         outbox = OutboxService(database: database, federation: federation, timelines: timelines)
-        federationAdmin = FederationAdmin(database: database, accounts: accounts, federation: federation, outbox: outbox)
-        federationMaintenance = FederationMaintenance(database: database, federation: federation, federationAdmin: federationAdmin)
+        federationAdmin = FederationAdmin(
+            database: database, accounts: accounts, federation: federation, outbox: outbox)
+        federationMaintenance = FederationMaintenance(
+            database: database, federation: federation, federationAdmin: federationAdmin)
         previews = PreviewService(database: database, pictures: pictures, turns: importTurns)
         site = SiteService(database: database, accounts: accounts, data: settings.directory)
         backups = BackupService(database: database, site: site, store: settings.backups)

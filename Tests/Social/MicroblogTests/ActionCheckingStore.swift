@@ -37,7 +37,9 @@ struct ActionCheckingStore: SharedTupleStore, TupleStoreWrapper {
             if !changed.isEmpty { Issue.record("A transaction changes \(changed) and names no action.") }
         }
         let done = try await base.perform(operation, key: key)
-        if case .statement(_, let results) = done.reply, let action = LocalAction.current { actions.add(action, results) }
+        if case .statement(_, let results) = done.reply, let action = LocalAction.current {
+            actions.add(action, results)
+        }
         return done
     }
 }

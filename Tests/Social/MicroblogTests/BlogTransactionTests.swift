@@ -40,7 +40,9 @@ struct BlogTransactionTests {
     }
 
     /// Runs the steps of an earlier release by hand, and then sends the same request again.
-    @Test("A retry returns the post that an earlier release stored under the key", arguments: [Visibility.public, .unlisted])
+    @Test(
+        "A retry returns the post that an earlier release stored under the key",
+        arguments: [Visibility.public, .unlisted])
     func earlierRelease(_ visibility: Visibility) async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))

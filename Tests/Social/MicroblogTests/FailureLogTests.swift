@@ -32,7 +32,8 @@ struct FailureLogTests {
         log.record(Self.full, failingTo: "save")
         log.record(Self.full, failingTo: "prune")
         for count in 1...3 { log.record(Failure(.busy, "\(count) wait"), failingTo: "save") }
-        #expect(lines.all.dropFirst() == ["could not prune: the disk is full (disk-full)", "could not save: 1 wait (busy)"])
+        #expect(
+            lines.all.dropFirst() == ["could not prune: the disk is full (disk-full)", "could not save: 1 wait (busy)"])
     }
 
     @Test("The log has no text of users")
@@ -81,7 +82,8 @@ struct FailureLogTests {
             let lines = try await failing(site.test) { other in
                 for number: UInt8 in 1...3 {
                     let follow = VerifiedActivity(
-                        .follow("bob"), by: FederatedMicroblog.person("bea"), id: "https://b.example/f", digest: [number])
+                        .follow("bob"), by: FederatedMicroblog.person("bea"), id: "https://b.example/f",
+                        digest: [number])
                     #expect(await other.inbox.apply(follow) == .later)
                 }
             }

@@ -336,7 +336,9 @@ package struct DeliveryScheduler: Sendable {
     private mutating func finishLate(
         _ host: inout HostProgress, _ attempt: HostProgress.Attempt, _ outcome: Outcome, at now: UInt64
     ) {
-        guard let place = host.late.firstIndex(where: { $0.entry == attempt.entry }) else { return host.lateAttempt = nil }
+        guard let place = host.late.firstIndex(where: { $0.entry == attempt.entry }) else {
+            return host.lateAttempt = nil
+        }
         let wanted: UInt64
         switch Self.verdict(outcome, attempt) {
         case .settled:

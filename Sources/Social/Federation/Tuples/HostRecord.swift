@@ -83,7 +83,8 @@ package struct SettledRecord: Hashable, Sendable {
     package init(entry: UInt64, nextTry: UInt64) { (self.entry, self.nextTry) = (entry, nextTry) }
 
     package init?(_ fields: [Value]) {
-        guard fields.count == 3, fields[0].text == "settled", let entry = fields[1].id, let nextTry = fields[2].id else {
+        guard fields.count == 3, fields[0].text == "settled", let entry = fields[1].id, let nextTry = fields[2].id
+        else {
             return nil
         }
         self.init(entry: entry, nextTry: nextTry)

@@ -45,7 +45,8 @@ extension AccountService {
         } else {
             transaction = try BlogTransaction(for: user, atLeast: role)
         }
-        let found = transaction.replace(Template(exactly: account.fields), in: BlogSpaces.accounts, with: changed.fields)
+        let found = transaction.replace(
+            Template(exactly: account.fields), in: BlogSpaces.accounts, with: changed.fields)
         transaction.add(contentsOf: steps + [note].compactMap { $0 })
         transaction.federate(action(found))
         do {

@@ -18,7 +18,8 @@ extension AccountService {
         // A transaction cannot find the same tuple twice. It has already found the user's own account, so this one is another admin's.
         let other = Template.strings(nil, nil, Account.Role.admin.rawValue, Account.Standing.active.rawValue, nil)
         let steps = [proof.step] + (isAdmin ? [.read(space: BlogSpaces.accounts, .init(other))] : [])
-        _ = try await change(name, as: user, atLeast: .user, asking: steps, federating: { .deleteAccount(name, $0) }) { account in
+        _ = try await change(name, as: user, atLeast: .user, asking: steps, federating: { .deleteAccount(name, $0) }) {
+            account in
             (account.standing, account.profile) = (.deleted, Profile())
             return .auditEntry("account", name, name, "\(account.role.rawValue), \(account.standing.rawValue)")
         }
@@ -28,7 +29,8 @@ extension AccountService {
     /// Deletes an account that its owner had deleted, and that a restore brought back.
     func deleteAgain(_ name: AccountName, by user: SignedInUser) async throws {
         try user.checkIsNot(name)
-        let account = try await change(name, as: user, atLeast: .admin, federating: { .deleteAccount(name, $0) }) { account in
+        let account = try await change(name, as: user, atLeast: .admin, federating: { .deleteAccount(name, $0) }) {
+            account in
             (account.standing, account.profile) = (.deleted, Profile())
             return .auditEntry("delete account", user.name, account.name)
         }
@@ -76,7 +78,8 @@ extension AccountService {
             .replace(.guard, with: deleted.fields), .auditEntry("delete account", who, account.name),
         ]
         let transaction = BlogTransaction(
-            if: .read(space: BlogSpaces.accounts, .init(known)), steps, federating: .deleteAccount(account.name, .guard))
+            if: .read(space: BlogSpaces.accounts, .init(known)), steps, federating: .deleteAccount(account.name, .guard)
+        )
         guard try await database.commitIfMatched(transaction) != nil else {
             throw BlogError(.conflict, "This account has just been changed. Check it and try again.")
         }
@@ -120,9 +123,9 @@ extension AccountService {
         guard blank != account else { return }
         let known = Template(exactly: account.fields)
         try await database.commitIfMatched(
-BlogTransaction(
-if: .read(space: BlogSpaces.accounts, .init(known)), [.replace(.guard, with: blank.fields)],
-            federating: .nothing))
+            BlogTransaction(
+                if: .read(space: BlogSpaces.accounts, .init(known)), [.replace(.guard, with: blank.fields)],
+                federating: .nothing))
     }
 
     /// This may run repeatedly, and at several servers at once. Other people's answers and mentions stay, and so do reported posts until a moderator

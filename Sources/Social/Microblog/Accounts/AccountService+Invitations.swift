@@ -81,12 +81,12 @@ extension AccountService {
             // Find the invitation by its digest alone, because its count changes when somebody uses it.
             let template = Invitation.template(fields.count, digest: digest)
             try await database.commit(
-BlogTransaction(
-for: user, atLeast: .moderator,
-                [
-                    .take(space: BlogSpaces.invitations, .init(template)),
-                    .auditEntry("take invitation back", user.name, "\(id)", invitation.note),
-                ]))
+                BlogTransaction(
+                    for: user, atLeast: .moderator,
+                    [
+                        .take(space: BlogSpaces.invitations, .init(template)),
+                        .auditEntry("take invitation back", user.name, "\(id)", invitation.note),
+                    ]))
         } catch let failure as Failure where failure.code == .statementFailed { throw isOver }
     }
 

@@ -102,12 +102,12 @@ package final class BackupService: BlogService {
             throw BlogError(.invalid, "You can keep \(range.lowerBound) to \(range.upperBound) backups.")
         }
         try await database.commit(
-BlogTransaction(
-for: user, atLeast: .admin,
-            [
-                .takeIfAny(space: BlogSpaces.settings, .init(BackupPlan.template)),
-                .write(plan.fields, to: BlogSpaces.settings), .auditEntry("backup plan", user.name, ""),
-            ]))
+            BlogTransaction(
+                for: user, atLeast: .admin,
+                [
+                    .takeIfAny(space: BlogSpaces.settings, .init(BackupPlan.template)),
+                    .write(plan.fields, to: BlogSpaces.settings), .auditEntry("backup plan", user.name, ""),
+                ]))
     }
 
     // MARK: - Making backups
@@ -160,7 +160,9 @@ for: user, atLeast: .admin,
             return report
         } catch {
             store.warn("the backup to \(store.place) failed: \(error)")
-            await log.attempt(to: "store why a backup failed") { try await site.remember(BackupProblem(text: "\(error)")) }
+            await log.attempt(to: "store why a backup failed") {
+                try await site.remember(BackupProblem(text: "\(error)"))
+            }
             throw error
         }
     }
@@ -266,7 +268,9 @@ for: user, atLeast: .admin,
         // The backup in progress may be a good one.
         guard let store, now >= state.withLock({ $0.warnsAt }), !mayEnd(now) else { return }
         // If too few servers answer, the next look comes a minute later.
-        let known = await log.attempt(to: "check the age of the last backup") { try await (self.plan(), site.lastBackup()) }
+        let known = await log.attempt(to: "check the age of the last backup") {
+            try await (self.plan(), site.lastBackup())
+        }
         guard let (plan, last) = known else { return }
         let age = BackupAge(last, plan, now: now)
         // A new site needs no backup in its first week.

@@ -24,14 +24,15 @@ extension BlogDatabase {
     func set(_ record: PersonalRecord, _ isSet: Bool, as user: SignedInUser) async throws {
         guard isSet else {
             try await commit(
-BlogTransaction(as: user, [.takeIfAny(space: record.kind.space, .init(record.template))], federating: .nothing))
+                BlogTransaction(
+                    as: user, [.takeIfAny(space: record.kind.space, .init(record.template))], federating: .nothing))
             return
         }
         do {
             try await commit(
-BlogTransaction(
-as: user, [.absent(space: record.kind.space, .init(record.template)), record.written],
-                federating: .nothing))
+                BlogTransaction(
+                    as: user, [.absent(space: record.kind.space, .init(record.template)), record.written],
+                    federating: .nothing))
         } catch let failure as Failure where failure.code == .statementFailed {
             // The record exists already.
         }
@@ -78,7 +79,8 @@ as: user, [.absent(space: record.kind.space, .init(record.template)), record.wri
 
     /// - build: adds steps that fail if the record has changed. Then it is called again with the new record.
     private func update<Thing: ChangeableRecord>(
-        _ id: TupleID, as user: SignedInUser, _ build: (PersonalRecord, inout Thing, inout BlogTransaction) throws -> Void
+        _ id: TupleID, as user: SignedInUser,
+        _ build: (PersonalRecord, inout Thing, inout BlogTransaction) throws -> Void
     ) async throws -> Thing {
         for _ in 0..<8 {
             var (record, thing): (PersonalRecord, Thing) = try await kept(id, of: user)
@@ -114,7 +116,8 @@ as: user, [.absent(space: record.kind.space, .init(record.template)), record.wri
     /// - Returns: the id of the fact's tuple, if the fact is set now.
     @discardableResult
     func set(
-        _ fact: Fact, _ isSet: Bool, as user: SignedInUser, with more: [Transaction.Step] = [], lease: Timeout = .forever
+        _ fact: Fact, _ isSet: Bool, as user: SignedInUser, with more: [Transaction.Step] = [],
+        lease: Timeout = .forever
     ) async throws -> TupleID? {
         let template = Transaction.TemplateExpression(fact.template)
         var transaction = BlogTransaction(as: user, federating: .nothing)

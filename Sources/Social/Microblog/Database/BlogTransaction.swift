@@ -46,7 +46,9 @@ struct BlogTransaction: Sendable {
     private(set) var action: LocalAction?
 
     /// A transaction of the server itself.
-    init(if guarded: Transaction.Guard = .always, _ steps: [Transaction.Step] = [], federating action: LocalAction? = nil) {
+    init(
+        if guarded: Transaction.Guard = .always, _ steps: [Transaction.Step] = [], federating action: LocalAction? = nil
+    ) {
         self.guarded = guarded
         self.steps = steps
         self.action = action
@@ -85,7 +87,9 @@ struct BlogTransaction: Sendable {
     }
 
     /// A transaction for a user with the role, or for an operator.
-    init(by administrator: Administrator, atLeast role: Account.Role, _ steps: [Transaction.Step] = []) throws(BlogError) {
+    init(by administrator: Administrator, atLeast role: Account.Role, _ steps: [Transaction.Step] = [])
+        throws(BlogError)
+    {
         switch administrator {
         case .user(let user): self = try BlogTransaction(for: user, atLeast: role, steps)
         case .operator: self = BlogTransaction(steps)

@@ -53,7 +53,8 @@ extension FederationService {
     package func removeAlias(_ name: AccountName, as user: SignedInUser) async throws {
         let template = PersonalRecord.template(.alias, by: user.name, of: .name(name), more: 1)
         try await database.commit(
-BlogTransaction(as: user, [.takeIfAny(space: PersonalRecord.Kind.alias.space, .init(template))], federating: .nothing))
+            BlogTransaction(
+                as: user, [.takeIfAny(space: PersonalRecord.Kind.alias.space, .init(template))], federating: .nothing))
     }
 
     /// Asks all followers' servers to follow the new account instead. The new account must already name this one.
@@ -85,9 +86,9 @@ BlogTransaction(as: user, [.takeIfAny(space: PersonalRecord.Kind.alias.space, .i
         ])
         do {
             try await database.commit(
-BlogTransaction(
-for: user, atLeast: .user, [.take(space: PersonalRecord.Kind.successor.space, .init(template))],
-                federating: .changeProfile(of: user.name, nil)))
+                BlogTransaction(
+                    for: user, atLeast: .user, [.take(space: PersonalRecord.Kind.successor.space, .init(template))],
+                    federating: .changeProfile(of: user.name, nil)))
         } catch let failure as Failure where failure.code == .statementFailed {
             // The user has not moved.
         }
@@ -143,7 +144,9 @@ extension InboxService {
 
     /// Stores where somebody has moved. The servers then move the follows, some hundred at a time: see `moveFollows`.
     /// - Returns: false if the new account is gone.
-    func move(to successor: Successor, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction) async throws -> Bool {
+    func move(to successor: Successor, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction) async throws
+        -> Bool
+    {
         var old = activity.person
         let new: AccountName
         switch successor {

@@ -156,7 +156,8 @@ extension BlogIndex.State {
 
     /// Whether a new post or boost belongs on the user's list.
     func isOnList(_ id: UInt64, by publisher: AccountName, list: UInt64, of name: AccountName) -> Bool {
-        guard let person = person(name), personal[name]?.members[list]?[publisher] != nil, isOnList(publisher, of: person)
+        guard let person = person(name), personal[name]?.members[list]?[publisher] != nil,
+            isOnList(publisher, of: person)
         else { return false }
         return isListed(on: list, of: name)?(id) ?? false
     }

@@ -103,7 +103,7 @@ extension InboxService {
                 let whole = try await moderation.file(new, in: &transaction).report
                 try await moderation.copy(shown, about: name, by: reporter)
                 try await moderation.holdPosts(of: whole, for: Limits.leaseMilliseconds)
-                } catch let problem as BlogError where problem.kind == .tooMany {
+            } catch let problem as BlogError where problem.kind == .tooMany {
                 // The other server knows that it has sent many.
                 return !transaction.steps.isEmpty
             }

@@ -25,10 +25,11 @@ extension ModerationService {
         _ = try await openReport(id, for: user)
         let new = [Value.string("assigned"), .id(id.rawValue), .name(user.name)]
         try await database.commit(
-BlogTransaction(
-for: user, atLeast: .moderator,
-            [.takeIfAny(space: BlogSpaces.reports, .init(Self.assignment(of: id)))]
-                + (isSet ? [.write(new, to: BlogSpaces.reports, lease: .milliseconds(Limits.leaseMilliseconds))] : [])))
+            BlogTransaction(
+                for: user, atLeast: .moderator,
+                [.takeIfAny(space: BlogSpaces.reports, .init(Self.assignment(of: id)))]
+                    + (isSet
+                        ? [.write(new, to: BlogSpaces.reports, lease: .milliseconds(Limits.leaseMilliseconds))] : [])))
     }
 
     /// A step for the transaction that resolves a report.

@@ -102,7 +102,8 @@ extension ModerationService {
         guard user.role >= .moderator else { throw BlogError.needs(.moderator) }
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         try user.checkMayModerate(account)
-        try await database.commit(BlogTransaction(for: user, atLeast: .moderator, [.auditEntry(what, user.name, account.name)]))
+        try await database.commit(
+            BlogTransaction(for: user, atLeast: .moderator, [.auditEntry(what, user.name, account.name)]))
         return account
     }
 }

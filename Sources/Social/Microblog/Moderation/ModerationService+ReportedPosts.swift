@@ -19,11 +19,11 @@ extension ModerationService {
             let same = ReportedPost.template(about: name, by: reporter, id)
             do {
                 try await database.commit(
-BlogTransaction(
-[
-                        .absent(space: BlogSpaces.reports, .init(same)),
-                        .write(copy.fields, to: BlogSpaces.reports, lease: .milliseconds(Limits.leaseMilliseconds)),
-                    ]))
+                    BlogTransaction(
+                        [
+                            .absent(space: BlogSpaces.reports, .init(same)),
+                            .write(copy.fields, to: BlogSpaces.reports, lease: .milliseconds(Limits.leaseMilliseconds)),
+                        ]))
             } catch let failure as Failure where failure.code == .statementFailed {
                 // The same report was sent twice at once.
             }
@@ -107,7 +107,10 @@ BlogTransaction(
         while !Task.isCancelled {
             var isDone = false
             if index.isComplete {
-                isDone = await log.attempt(to: "prune the copies of reported posts") { try await pruneReports(at: clock.now) } != nil
+                isDone =
+                    await log.attempt(to: "prune the copies of reported posts") {
+                        try await pruneReports(at: clock.now)
+                    } != nil
             }
             // A copy that no report needs only takes room, so once an hour is enough. A server that has just started tries again soon, because it may
             // still wait for its index or for a leader.

@@ -22,7 +22,8 @@ extension ModerationService {
         var transaction = try BlogTransaction(for: user, atLeast: .user)
         if isForwarded { try await addSteps(toForward: posts, by: name, comment, &transaction) }
         let (report, written) = try await file(
-            Report(name: name, reporter: user.name, category: category, comment: comment, posts: posts), in: &transaction)
+            Report(name: name, reporter: user.name, category: category, comment: comment, posts: posts),
+            in: &transaction)
         try await copy(posts, about: name, by: user.name)
         let id = try await commit(transaction, writing: report, at: written)
         try await holdPosts(of: report, for: Limits.leaseMilliseconds)
@@ -219,15 +220,15 @@ extension ModerationService {
             if let report { try await holdPosts(of: report, for: Limits.leaseMilliseconds) }
             do {
                 try await database.commit(
-BlogTransaction(
-for: user, atLeast: .moderator,
-                    [
-                        .take(space: BlogSpaces.reports, .init(exactly: kept)),
-                        .write(
-                            Array(kept.dropLast()), to: BlogSpaces.reports,
-                            lease: .milliseconds(Limits.leaseMilliseconds)),
-                        .auditEntry("reopen", user.name, kept[0].text ?? "", kept[2].text ?? ""),
-                    ]))
+                    BlogTransaction(
+                        for: user, atLeast: .moderator,
+                        [
+                            .take(space: BlogSpaces.reports, .init(exactly: kept)),
+                            .write(
+                                Array(kept.dropLast()), to: BlogSpaces.reports,
+                                lease: .milliseconds(Limits.leaseMilliseconds)),
+                            .auditEntry("reopen", user.name, kept[0].text ?? "", kept[2].text ?? ""),
+                        ]))
             } catch let failure as Failure where failure.code == .statementFailed { throw Self.isResolvedForGood }
         }
     }

@@ -213,7 +213,9 @@ extension NotificationService {
         for _ in 0..<3 where !found.new.isEmpty {
             // Without a majority of the servers, nothing can be stored. The next server that can will most likely store the same numbers.
             let new = found.new
-            guard await log.attempt(to: "number notifications", { try await store(new, of: name) }) != nil else { break }
+            guard await log.attempt(to: "number notifications", { try await store(new, of: name) }) != nil else {
+                break
+            }
             found = numbers()
         }
         return found.all

@@ -205,7 +205,7 @@ extension NotificationService {
         let old = Template([.literal(.string("cleared")), .literal(.name(user.name)), .any])
         let new = Fact.cleared(by: user.name, upTo: last)
         try await database.commit(
-BlogTransaction(as: user, [.takeIfAny(space: new.space, .init(old)), .write(new.fields, to: new.space)]))
+            BlogTransaction(as: user, [.takeIfAny(space: new.space, .init(old)), .write(new.fields, to: new.space)]))
         return former
     }
 

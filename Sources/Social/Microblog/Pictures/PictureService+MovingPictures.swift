@@ -17,7 +17,8 @@ extension PictureService {
                 continue
             }
             let began = ContinuousClock.now
-            let isMoved = await log.attempt(to: "move a picture to the blob store") { try await move(TupleID(id)) } != nil
+            let isMoved =
+                await log.attempt(to: "move a picture to the blob store") { try await move(TupleID(id)) } != nil
             // Leave most of the time to users' requests.
             let taken = ContinuousClock.now - began
             await Task.pause(for: isMoved ? max(.milliseconds(200), taken * 4) : .seconds(5))

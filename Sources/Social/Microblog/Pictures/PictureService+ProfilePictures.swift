@@ -24,7 +24,8 @@ extension PictureService {
     func resizeProfilePictures(except done: inout Set<UInt64>) async {
         let large = index.read { $0.largeProfilePictures() }.filter { !done.contains($0.id) }
         let claim = claim
-        guard !large.isEmpty, await log.attempt(to: "take a claim", { try await claim.take(for: Self.lease) }) == true else { return }
+        guard !large.isEmpty, await log.attempt(to: "take a claim", { try await claim.take(for: Self.lease) }) == true
+        else { return }
         let new = await claim.extended(by: Self.lease) { await shape(large) }
         done.formUnion(new)
         await log.attempt(to: "release a claim") { try await claim.release() }

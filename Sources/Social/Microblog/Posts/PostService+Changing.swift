@@ -124,7 +124,8 @@ extension PostService {
     private func replace(_ post: Post, by new: Post, _ steps: [Transaction.Step], as user: SignedInUser) async throws {
         // The server writes limited posts for their authors.
         let isPlain = new.limited == nil
-        var transaction = try isPlain ? BlogTransaction(as: user, steps) : BlogTransaction(for: user, atLeast: .user, steps)
+        var transaction =
+            try isPlain ? BlogTransaction(as: user, steps) : BlogTransaction(for: user, atLeast: .user, steps)
         guard let found = try await onlyOne(post) else {
             let action = LocalAction.edit(post.id, newVersion: nil)
             transaction.federate(action)

@@ -86,7 +86,8 @@ extension PostService {
     private func take(
         _ post: Post, as user: SignedInUser, atLeast role: Account.Role, _ steps: [Transaction.Step]
     ) async throws {
-        var transaction = try BlogTransaction(for: user, atLeast: role, steps, federating: .delete(post.id, by: post.user))
+        var transaction = try BlogTransaction(
+            for: user, atLeast: role, steps, federating: .delete(post.id, by: post.user))
         guard let found = try await onlyOne(post) else {
             try await database.commit(transaction)
             let taken = try await server.take(post.tupleID, from: post.space)
@@ -122,9 +123,9 @@ extension PostService {
         for (template, space) in Self.facts(of: id) { try await renew(template, space, lease: .forever) }
         do {
             try await database.commit(
-BlogTransaction(
-for: user, atLeast: author == user.name ? .user : .moderator, steps,
-                federating: .restore(id, by: author)))
+                BlogTransaction(
+                    for: user, atLeast: author == user.name ? .user : .moderator, steps,
+                    federating: .restore(id, by: author)))
         } catch {
             // Let the pictures, likes and answers expire after all, unless a second click has already restored the post.
             let there = try await server.read(

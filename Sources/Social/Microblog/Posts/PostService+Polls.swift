@@ -17,12 +17,12 @@ extension PostService {
         let same = Vote.template(by: user.name, post: post, question: vote.question)
         do {
             try await database.commit(
-BlogTransaction(
-as: user,
-                [
-                    .absent(space: BlogSpaces.relations, .init(same)),
-                    .write(vote.record.fields, to: BlogSpaces.relations),
-                ], federating: .nothing))
+                BlogTransaction(
+                    as: user,
+                    [
+                        .absent(space: BlogSpaces.relations, .init(same)),
+                        .write(vote.record.fields, to: BlogSpaces.relations),
+                    ], federating: .nothing))
         } catch let failure as Failure where failure.code == .statementFailed {
             throw BlogError(.invalid, Self.hasVoted)
         }

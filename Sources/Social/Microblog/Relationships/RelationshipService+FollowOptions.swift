@@ -43,7 +43,8 @@ extension RelationshipService {
         let steps: [Transaction.Step] = [
             .takeIfAny(space: mute.space, .init(mute.template)), .write(mute.fields, to: mute.space, lease: lease),
         ]
-        try await database.commit(BlogTransaction(as: user, steps + self.steps(to: followOptions, about: name, by: user.name)))
+        try await database.commit(
+            BlogTransaction(as: user, steps + self.steps(to: followOptions, about: name, by: user.name)))
     }
 
     /// Resets the settings that only make sense while the user follows or mutes somebody.
@@ -61,7 +62,8 @@ extension RelationshipService {
         if personal?.endorsed[name] != nil {
             records.append(PersonalRecord(.endorsement, by: user.name, [.name(name)]))
         }
-        try await database.commit(as: user, groups: records.map { [.takeIfAny(space: $0.kind.space, .init($0.template))] })
+        try await database.commit(
+            as: user, groups: records.map { [.takeIfAny(space: $0.kind.space, .init($0.template))] })
     }
 
     /// Removes a follower, without blocking them.

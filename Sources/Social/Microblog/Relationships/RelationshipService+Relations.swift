@@ -23,12 +23,12 @@ extension RelationshipService {
                 let record = PersonalRecord(.formerFollower, by: user.name, [.name(name)])
                 let lease = Timeout.milliseconds(BlogLimits.formerFollowerMilliseconds)
                 try await database.commit(
-BlogTransaction(
-as: user,
-                    [
-                        .takeIfAny(space: record.kind.space, .init(record.template)),
-                        .write(record.fields, to: record.kind.space, lease: lease),
-                    ]))
+                    BlogTransaction(
+                        as: user,
+                        [
+                            .takeIfAny(space: record.kind.space, .init(record.template)),
+                            .write(record.fields, to: record.kind.space, lease: lease),
+                        ]))
             }
             try await unfollow(name, as: user)
             // The other person stops following, too.

@@ -64,7 +64,8 @@ extension RelationshipService {
         guard let fields = found.tuples.first?.tuple.fields else { return }
         // A crash between two commands would lose the follow.
         let old = Transaction.TemplateExpression(exactly: fields)
-        try await database.commitIfMatched(BlogTransaction(if: .take(space: space, old), [.write(fields, to: space)], federating: .nothing))
+        try await database.commitIfMatched(
+            BlogTransaction(if: .take(space: space, old), [.write(fields, to: space)], federating: .nothing))
     }
 }
 

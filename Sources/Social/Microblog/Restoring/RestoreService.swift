@@ -110,11 +110,15 @@ package struct RestoreService: BlogService {
                 let known = try await actionsOfEarlierAttempt(restored.time)
                 let new = actions.filter { action in
                     !known.contains {
-                        ($0.kind, $0.name, $0.session, $0.posts) == (action.kind, action.name, action.session, action.posts)
+                        ($0.kind, $0.name, $0.session, $0.posts) == (
+                            action.kind, action.name, action.session, action.posts
+                        )
                     }
                 }
                 for var action in new.prefix(max(0, BlogLimits.undoneActions - known.count)) {
-                    if action.posts.count == 1 { action.detail = try await excerpt(of: action.posts[0], by: action.name) }
+                    if action.posts.count == 1 {
+                        action.detail = try await excerpt(of: action.posts[0], by: action.name)
+                    }
                     _ = try await server.write(Tuple(action.fields), to: BlogSpaces.settings, key: nil)
                 }
                 for action in actions { try await enforce(action) }
@@ -188,11 +192,11 @@ package struct RestoreService: BlogService {
             let same = Template.strings(digest.text, nil, nil, nil, nil, nil)
             do {
                 try await database.commit(
-BlogTransaction(
-[
-                        .absent(space: BlogSpaces.sessions, .init(same)),
-                        .write(session.fields, to: BlogSpaces.sessions, lease: lease),
-                    ]))
+                    BlogTransaction(
+                        [
+                            .absent(space: BlogSpaces.sessions, .init(same)),
+                            .write(session.fields, to: BlogSpaces.sessions, lease: lease),
+                        ]))
             } catch let failure as Failure where failure.code == .statementFailed {
                 // An earlier attempt opened it.
             }
@@ -274,9 +278,9 @@ BlogTransaction(
         case .signOut, .token: if let digest = action.session { try await sessions.endSession(digest) }
         case .password:
             try await database.commit(
-BlogTransaction(
-for: user, atLeast: .admin,
-                Self.passwordSteps(action) + [.auditEntry("password", user.name, action.name)]))
+                BlogTransaction(
+                    for: user, atLeast: .admin,
+                    Self.passwordSteps(action) + [.auditEntry("password", user.name, action.name)]))
         case .deletedPosts:
             for post in action.posts {
                 do {

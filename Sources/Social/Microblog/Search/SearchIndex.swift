@@ -140,7 +140,9 @@ package final class SearchIndex: Sendable {
                 }
             } catch let failure as Failure where failure.code == .positionGone {
                 // The events after the saved position are no longer available.
-                await log.attempt(to: "reset the search index") { try await write { try $0.run("DELETE FROM progress") } }
+                await log.attempt(to: "reset the search index") {
+                    try await write { try $0.run("DELETE FROM progress") }
+                }
             } catch let problem as SQLiteDatabase.Problem {
                 log.record(problem, failingTo: "write the search index")
                 // The disk is full, or the file is damaged. The index can always be rebuilt from the tuplespace.

@@ -17,15 +17,15 @@ extension SessionService {
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         let code = Secret(prefix: "")
         try await database.commit(
-BlogTransaction(
-for: user, atLeast: .admin,
-            [
-                .takeIfAny(space: BlogSpaces.credentials, .init(Self.passwordLink(of: account.name))),
-                .write(
-                    ["choose", code.digest.text, account.name.text, user.name.text].map { .string($0) },
-                    to: BlogSpaces.credentials, lease: .milliseconds(Self.passwordLinkMilliseconds)),
-                .auditEntry("password link", user.name, account.name),
-            ]))
+            BlogTransaction(
+                for: user, atLeast: .admin,
+                [
+                    .takeIfAny(space: BlogSpaces.credentials, .init(Self.passwordLink(of: account.name))),
+                    .write(
+                        ["choose", code.digest.text, account.name.text, user.name.text].map { .string($0) },
+                        to: BlogSpaces.credentials, lease: .milliseconds(Self.passwordLinkMilliseconds)),
+                    .auditEntry("password link", user.name, account.name),
+                ]))
         return code.text
     }
 

@@ -42,7 +42,8 @@ extension SessionService {
     package func confirm(_ what: String, about: String, by user: SignedInUser, password: String) async throws {
         let proof = try await checkPassword(password, of: user.name)
         do {
-            try await database.commit(BlogTransaction(for: user, atLeast: .admin, [proof.step, .auditEntry(what, user.name, about)]))
+            try await database.commit(
+                BlogTransaction(for: user, atLeast: .admin, [proof.step, .auditEntry(what, user.name, about)]))
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.wrongPassword }
     }
 
@@ -53,7 +54,9 @@ extension SessionService {
         let change = try await passwordChange(to: new, of: user.name, by: user.name)
         do {
             try await database.commit(
-BlogTransaction(for: user, atLeast: .user, [.take(space: BlogSpaces.credentials, .init(proof.credential))] + change))
+                BlogTransaction(
+                    for: user, atLeast: .user, [.take(space: BlogSpaces.credentials, .init(proof.credential))] + change)
+            )
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.wrongPassword }
         return try await endSessions(of: user.name, but: user.session)
     }

@@ -194,13 +194,13 @@ extension SessionService {
             grant.challenge,
         ]
         try await database.commit(
-BlogTransaction(
-for: user, atLeast: .user,
-            [
-                .write(
-                    fields.map { .string($0) }, to: BlogSpaces.sessions,
-                    lease: .milliseconds(BlogLimits.codeMilliseconds))
-            ]))
+            BlogTransaction(
+                for: user, atLeast: .user,
+                [
+                    .write(
+                        fields.map { .string($0) }, to: BlogSpaces.sessions,
+                        lease: .milliseconds(BlogLimits.codeMilliseconds))
+                ]))
         return code.text
     }
 

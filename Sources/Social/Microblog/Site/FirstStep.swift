@@ -19,11 +19,11 @@ extension SiteService {
     package func skip(_ step: FirstStep, by user: SignedInUser) async throws {
         let fields = [FirstStep.kind, .string(step.rawValue)]
         try await database.commit(
-BlogTransaction(
-for: user, atLeast: .admin,
-            [
-                .takeIfAny(space: BlogSpaces.settings, .init(exactly: fields)),
-                .write(fields, to: BlogSpaces.settings),
-            ]))
+            BlogTransaction(
+                for: user, atLeast: .admin,
+                [
+                    .takeIfAny(space: BlogSpaces.settings, .init(exactly: fields)),
+                    .write(fields, to: BlogSpaces.settings),
+                ]))
     }
 }

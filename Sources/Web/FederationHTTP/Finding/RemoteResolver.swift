@@ -35,12 +35,17 @@ final class RemoteResolver: RemoteFinder {
     private func find(_ address: RemoteAddress, at site: SiteAddress) async -> RemoteFinding {
         switch await client.find(AddressSearch(address, now: microblog.clock.now), at: site) {
         case .found(.person(let person)):
-            guard await microblog.log.attempt(to: "store a remote user", { try await federation.remember(person) }) != nil else { return .silence }
+            guard
+                await microblog.log.attempt(to: "store a remote user", { try await federation.remember(person) }) != nil
+            else { return .silence }
             // The next page shows the latest posts.
             beginRefresh(person, at: site)
             return .person(AccountName(person.name))
         case .found(.post(let note)):
-            guard let ids = await microblog.log.attempt(to: "store a remote post", { try await microblog.inbox.store([note]) }) else { return .silence }
+            guard
+                let ids = await microblog.log.attempt(
+                    to: "store a remote post", { try await microblog.inbox.store([note]) })
+            else { return .silence }
             return (ids.first ?? nil).map { .post($0) } ?? .nothing
         case .nothing: return .nothing
         case .silence, .fetch: return .silence
@@ -95,7 +100,9 @@ final class RemoteResolver: RemoteFinder {
             if person.outbox == nil || person.fetched + FederationLimits.profileMilliseconds <= microblog.clock.now {
                 let found = await client.find(ActorResolver(refreshing: person, now: microblog.clock.now), at: site)
                 if found.isSilent { return false }
-                if found.isGone { await microblog.log.attempt(to: "delete a remote user") { try await federation.forget(person.id) } }
+                if found.isGone {
+                    await microblog.log.attempt(to: "delete a remote user") { try await federation.forget(person.id) }
+                }
                 guard let changed = found.person else { return true }
                 await microblog.log.attempt(to: "store a remote user") { try await federation.remember(changed) }
                 person = changed
@@ -108,11 +115,12 @@ final class RemoteResolver: RemoteFinder {
     private func fetch(_ place: ThreadResolver.Place, at site: SiteAddress) async -> Bool {
         switch await client.find(ThreadResolver(place, now: microblog.clock.now), at: site) {
         case .found(let notes):
-            if !notes.isEmpty { await microblog.log.attempt(to: "store a remote post") { try await microblog.inbox.store(notes) } }
+            if !notes.isEmpty {
+                await microblog.log.attempt(to: "store a remote post") { try await microblog.inbox.store(notes) }
+            }
             return true
         case .nothing: return true
         case .silence, .fetch: return false
         }
     }
 }
-

@@ -98,7 +98,11 @@ extension FederationHTTP {
                 step = inboxRequest.resume(await client.get(fetch, at: site), microblog.federation)
             }
             // Otherwise, each forged request in this person's name would cause another fetch.
-            if let signer = inboxRequest.refreshed { await microblog.log.attempt(to: "store a remote user") { try await microblog.federation.remember(signer) } }
+            if let signer = inboxRequest.refreshed {
+                await microblog.log.attempt(to: "store a remote user") {
+                    try await microblog.federation.remember(signer)
+                }
+            }
             return step
         } ?? .answer(503)
     }

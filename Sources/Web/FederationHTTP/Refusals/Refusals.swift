@@ -67,7 +67,9 @@ final class Refusals: Sendable {
             RefusalRecord(host: key.host, reason: key.reason.rawValue, count: count.count, latest: count.latest)
         }
         guard !records.isEmpty else { return }
-        if await log.attempt(to: "record refused requests", { try await federationAdmin.add(records) }) != nil { return }
+        if await log.attempt(to: "record refused requests", { try await federationAdmin.add(records) }) != nil {
+            return
+        }
         // The cluster may have no leader now.
         for (key, count) in taken { note(key.host, key.reason, count: count.count, at: count.latest) }
     }

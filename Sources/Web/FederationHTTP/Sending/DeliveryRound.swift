@@ -65,12 +65,16 @@ final class DeliveryRound: Sendable {
 
     private func work() async -> End {
         // After a long silence, there may be much to read.
-        let known = await claim.extended(by: Self.lease) { await log.attempt(to: "read the outbox") { try await outbox.outgoing() } }
+        let known = await claim.extended(by: Self.lease) {
+            await log.attempt(to: "read the outbox") { try await outbox.outgoing() }
+        }
         guard let known else { return .lost }
         var confirmed = claimed
         if .now - claimed >= Self.renewal {
             confirmed = .now
-            guard await log.attempt(to: "renew a claim", { try await claim.renew(for: Self.lease) }) == true else { return .lost }
+            guard await log.attempt(to: "renew a claim", { try await claim.renew(for: Self.lease) }) == true else {
+                return .lost
+            }
         }
         for entry in known.entries.sorted(by: { $0.id < $1.id }) { hear(entry) }
         var state = State(scheduler: DeliveryScheduler(known.entries, known.hosts, known.late), confirmed: confirmed)
@@ -91,7 +95,9 @@ final class DeliveryRound: Sendable {
                 }
                 if let steps = record(&state) {
                     group.addTask { [events, outbox, claim, log] in
-                        let isOurs = await log.attempt(to: "record deliveries") { try await outbox.record(steps, under: claim) }
+                        let isOurs = await log.attempt(to: "record deliveries") {
+                            try await outbox.record(steps, under: claim)
+                        }
                         events.add(.recorded(isOurs: isOurs))
                     }
                 } else if let end = await end(&state) {

@@ -81,7 +81,10 @@ extension FederationHTTP {
                 return .stopped
             }
             claimed = .now
-            guard await microblog.log.attempt(to: "renew a claim", { try await claim.renew(for: DeliveryRound.lease) }) == true else { return .lost }
+            guard
+                await microblog.log.attempt(to: "renew a claim", { try await claim.renew(for: DeliveryRound.lease) })
+                    == true
+            else { return .lost }
         }
     }
 }

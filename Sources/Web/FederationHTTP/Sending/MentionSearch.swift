@@ -89,7 +89,9 @@ final class MentionSearch: Sendable {
                 }
                 if let person = result?.person {
                     let stored: Void? = await microblog.log.attempt(to: "store a remote user") {
-                        try await BackOff.whileBusy { try await microblog.federation.remember(person, resending: post.entry) }
+                        try await BackOff.whileBusy {
+                            try await microblog.federation.remember(person, resending: post.entry)
+                        }
                     }
                     // The post is delivered to that person only after this write.
                     if stored == nil { silent.append(name) }

@@ -310,7 +310,8 @@ struct BackupsView: FramedView {
                         "\(name) was signed out here: \(action.detail.contains("/") ? BrowserName.title(action.detail, say) : action.detail)"
                     )
                 case .token: say("A token of \(name) was revoked")
-                case .deletedPosts where action.detail.isEmpty: say("\(action.posts.count) posts by \(name) were deleted")
+                case .deletedPosts where action.detail.isEmpty:
+                    say("\(action.posts.count) posts by \(name) were deleted")
                 case .deletedPosts: say("A post by \(name) was deleted: \(action.detail)")
                 }
         }

@@ -11,7 +11,9 @@ extension FederatedGateway {
     func post(_ number: Int) {
         let post = Transaction.Step.write([.string("post"), .id(UInt64(number)), .string("live")], to: "blog")
         let entry = OutboxEntry(.post, by: site.person)
-        guard site.world.mutation == .entryApart else { return run(always([post, entry.step(object: .id(ofStep: 1))])) }
+        guard site.world.mutation == .entryApart else {
+            return run(always([post, entry.step(object: .id(ofStep: 1))]))
+        }
         run(always([post])) { [self] reply in
             guard case .statement(_, let results) = reply, case .written(let id, _)? = results.last else { return }
             run(always([OutboxEntry(.post, by: site.person, object: id.rawValue).step()]))

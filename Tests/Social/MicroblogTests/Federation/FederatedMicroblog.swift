@@ -36,7 +36,7 @@ struct FederatedMicroblog {
         #expect(try await blog.site.remember(address: Self.address, of: "a"))
         let key: [Value] = [.string("federation key"), .bytes([1])]
         try await blog.database.commit(BlogTransaction([.write(key, to: BlogSpaces.settings)]))
-        }
+    }
 
     /// The acts that other servers must learn of, without those that this function returned before.
     func takeEntries() async throws -> [OutboxEntry] {

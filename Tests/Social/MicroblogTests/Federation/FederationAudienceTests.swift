@@ -124,7 +124,8 @@ struct FederationAudienceTests {
 
             let secret = try await site.post("@Bea@B.example @evw@e.example hello", .direct)
             let entry = try #require(try await site.takeEntries().first)
-            #expect(site.outbox.hosts(for: entry) == ["b.example"] && federation.mayRead(secret.rawValue, "bea@b.example"))
+            #expect(
+                site.outbox.hosts(for: entry) == ["b.example"] && federation.mayRead(secret.rawValue, "bea@b.example"))
             #expect(!federation.mayRead(secret.rawValue, "fan@fan.example"))
             #expect(site.outbox.unknownPeople(in: secret) == ["evw@e.example"])
             // The name was wrong. Its owner must not get the post, even if the search for them ends only now.

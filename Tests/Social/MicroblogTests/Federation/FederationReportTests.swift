@@ -74,7 +74,8 @@ struct FederationReportTests {
             }
             #expect(try await tell(false).isEmpty)
             let entry = try #require(try await tell(true).first)
-            #expect(entry.action == .report && entry.isByServer && entry.person.isEmpty && entry.to == ["bea@b.example"])
+            #expect(
+                entry.action == .report && entry.isByServer && entry.person.isEmpty && entry.to == ["bea@b.example"])
             #expect(site.outbox.hosts(for: entry) == ["b.example"])
             // It is sent even if the moderators are quicker.
             try await site.blog.moderation.resolveReports(about: "bea@b.example", by: site.alice)

@@ -24,7 +24,8 @@ struct FederationRuleTests {
             #expect(!federation.refusesPictures(from: "good.b.example"))
             #expect(site.federationAdmin.rules(like: "LOUD", limit: 9).rules.map(\.id) == [first.id])
             #expect(site.federationAdmin.rules(limit: 1).next == "b.example")
-            #expect(site.federationAdmin.rules(after: "b.example", limit: 1).rules.map(\.rule.host) == ["good.b.example"])
+            #expect(
+                site.federationAdmin.rules(after: "b.example", limit: 1).rules.map(\.rule.host) == ["good.b.example"])
             await expectProblem(.notAllowed) {
                 try await site.federationAdmin.change("c.example", RuleChange(.block), by: .user(site.bob))
             }
@@ -103,7 +104,8 @@ struct FederationRuleTests {
         try await Site.use { site in
             await site.receive(.follow("bob"))
             try await site.federationAdmin.change("strict.example", RuleChange(.block), by: .user(site.alice))
-            try await site.federationAdmin.change("soft.example", RuleChange(.limit, comment: "mine"), by: .user(site.alice))
+            try await site.federationAdmin.change(
+                "soft.example", RuleChange(.limit, comment: "mine"), by: .user(site.alice))
             let hosts = (0..<1_000).map { "s\($0).example" } + ["b.example", "blog.example", "ex***le.com"]
             let text = (["strict.example,silence", "soft.example,suspend"] + hosts).joined(separator: "\n")
             let found = try await site.federationAdmin.prepareImport(text, by: .user(site.alice))
@@ -125,7 +127,9 @@ struct FederationRuleTests {
                 try await site.federationAdmin.rule(for: "soft.example")?.rule
                     == HostRule(.block, "soft.example", comment: "mine"))
             #expect(try await site.federationAdmin.rule(for: "strict.example")?.rule.kind == .block)
-            #expect(try await site.federationAdmin.prepareImport(text, by: .operator("olga")).id == nil, "it changes nothing now")
+            #expect(
+                try await site.federationAdmin.prepareImport(text, by: .operator("olga")).id == nil,
+                "it changes nothing now")
         }
     }
 

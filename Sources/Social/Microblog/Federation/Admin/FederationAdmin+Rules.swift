@@ -58,7 +58,8 @@ extension FederationAdmin {
             if let former, former.rule == rule { return former }
             var transaction = try BlogTransaction(by: administrator, atLeast: Self.role(for: host))
             if let former {
-                transaction.replace(Template(exactly: former.rule.fields), in: FederationSpaces.rules, with: rule.fields)
+                transaction.replace(
+                    Template(exactly: former.rule.fields), in: FederationSpaces.rules, with: rule.fields)
             } else {
                 transaction.add(.absent(space: FederationSpaces.rules, .init(Self.template(for: host))))
                 transaction.add(.write(rule.fields, to: FederationSpaces.rules))

@@ -197,7 +197,8 @@ extension FederationAdmin {
                 ]
             }
             // Nothing happens if another server was first.
-            try await database.commitIfMatched(BlogTransaction(if: .take(space: FederationSpaces.rules, .init(exact)), steps))
+            try await database.commitIfMatched(
+                BlogTransaction(if: .take(space: FederationSpaces.rules, .init(exact)), steps))
         }
         let confirmed = RuleImport.template(ofConfirmed: id)
         try await database.commit(BlogTransaction([.takeIfAny(space: FederationSpaces.rules, .init(confirmed))]))

@@ -15,17 +15,21 @@ extension InboxService {
         // Servers may send a post again after its deletion.
         case .gone: return false
         case .unknown:
-            return try await self.steps(toStore: note, answering: answered, by: activity.person, isFetched: false, &transaction)
+            return try await self.steps(
+                toStore: note, answering: answered, by: activity.person, isFetched: false, &transaction)
         }
     }
 
     /// Makes news of a post that was fetched before its own server sent it.
-    private func deliver(_ id: UInt64, by name: AccountName, _ transaction: inout BlogTransaction) async throws -> Bool {
+    private func deliver(_ id: UInt64, by name: AccountName, _ transaction: inout BlogTransaction) async throws -> Bool
+    {
         let tuple = index.read { state -> UInt64? in
             guard let post = state.limited[id], post.isBackfilled, state.author(ofPost: id) == name else { return nil }
             return post.tuple
         }
-        guard let tuple, let known = try await database.remotePost(in: tuple), known.post.isBackfilled else { return false }
+        guard let tuple, let known = try await database.remotePost(in: tuple), known.post.isBackfilled else {
+            return false
+        }
         var post = known.post
         post.limited?.isBackfilled = false
         transaction.replace(Template(exactly: known.fields), in: BlogSpaces.limited, with: post.fields)
@@ -34,10 +38,12 @@ extension InboxService {
 
     /// Stores a fetched post, and boosts it.
     /// - Returns: false if the post cannot be stored, or the person has boosted it before.
-    func boost(_ fetched: FetchedNote, by name: AccountName, _ transaction: inout BlogTransaction) async throws -> Bool {
+    func boost(_ fetched: FetchedNote, by name: AccountName, _ transaction: inout BlogTransaction) async throws -> Bool
+    {
         let stored = try await store([fetched]).first ?? nil
         guard stored != nil, let post = federation.post(uri: fetched.note.id), post.isForAll else { return false }
-        return try await add(.boost(by: name, post: post.id, author: AccountName(post.author)), about: post, &transaction)
+        return try await add(
+            .boost(by: name, post: post.id, author: AccountName(post.author)), about: post, &transaction)
     }
 
     /// - Returns: false if the post is not known here, or has not changed.

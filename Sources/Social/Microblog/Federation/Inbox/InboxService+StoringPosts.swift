@@ -33,7 +33,9 @@ extension InboxService {
             case .unknown: break
             }
             // Who else may read the post would be a guess.
-            guard [.public, .unlisted].contains(note.audience), !federation.isBlocked(author), federation.setting?.state == .on else {
+            guard [.public, .unlisted].contains(note.audience), !federation.isBlocked(author),
+                federation.setting?.state == .on
+            else {
                 return nil
             }
             guard try await hasRoom() else { return nil }
@@ -139,7 +141,8 @@ extension InboxService {
         let place = id.map { Transaction.Field.value(.id($0)) } ?? written.id
         if let parent {
             let author = AccountName(parent.author)
-            transaction.add(Self.link(place, by: post.user, to: .value(.id(parent.id)), of: author, lease: Self.factLease))
+            transaction.add(
+                Self.link(place, by: post.user, to: .value(.id(parent.id)), of: author, lease: Self.factLease))
         } else if let uri {
             announce(answer: place, to: uri, &transaction)
         }
@@ -171,7 +174,9 @@ extension InboxService {
             }
         }
         // An answer would reveal the topic of a post that its author may not read.
-        if let post = found, !post.isForAll, !AccountName(post.author).isRemote, !federation.mayRead(post.id, person.name) {
+        if let post = found, !post.isForAll, !AccountName(post.author).isRemote,
+            !federation.mayRead(post.id, person.name)
+        {
             found = nil
         }
         return (found, uri)
@@ -218,7 +223,8 @@ extension InboxService {
     private static let factLease = Timeout.milliseconds(FederationLimits.postMilliseconds + FederationLimits.day)
 
     func lease(ofFactsAbout post: UInt64) -> Timeout {
-        index.read { $0.isMarkedLocally(post) } ? .milliseconds(FederationLimits.markedPostMilliseconds) : Self.factLease
+        index.read { $0.isMarkedLocally(post) }
+            ? .milliseconds(FederationLimits.markedPostMilliseconds) : Self.factLease
     }
 
     /// Says that a post answers another one.

@@ -58,7 +58,8 @@ package struct InboxService: BlogService {
         case .follow(let followed):
             if let refusal = try await refusal(ofCopy: activity, to: AccountName(followed)) { return refusal }
             try await follow(AccountName(followed), activity, &transaction)
-        case .post(let note, let answered): guard try await post(note, answered, activity, &transaction) else { return nil }
+        case .post(let note, let answered):
+            guard try await post(note, answered, activity, &transaction) else { return nil }
         case .edit(let note): guard try await edit(note, activity, &transaction) else { return nil }
         case .delete(let uri): try await delete(uri, by: name, &transaction)
         case .like(let post):
@@ -72,7 +73,8 @@ package struct InboxService: BlogService {
         case .deleteAccount: return nil
         case .undo(let kind, let id): return undo(kind, id: id, activity)
         case .boostNote(let note): guard try await boost(note, by: name, &transaction) else { return nil }
-        case .accept(let follower): guard try await accept(AccountName(follower), activity, &transaction) else { return nil }
+        case .accept(let follower):
+            guard try await accept(AccountName(follower), activity, &transaction) else { return nil }
         case .reject(let follower): reject(AccountName(follower), by: name, &transaction)
         case .move(let successor): guard try await move(to: successor, activity, &transaction) else { return nil }
         case .report(let report): guard try await store(report, from: activity.person, &transaction) else { return nil }
@@ -80,7 +82,9 @@ package struct InboxService: BlogService {
         switch activity.kind {
         // A follow or move has stored the person already. Deletions are often of people whom nobody here knows, and a report is from a server.
         case .follow, .move, .delete, .report: break
-        default: try await federation.steps(toRemember: activity.person, in: &transaction, isLinked: federation.isLinked(activity.person.name))
+        default:
+            try await federation.steps(
+                toRemember: activity.person, in: &transaction, isLinked: federation.isLinked(activity.person.name))
         }
         return SeenActivity.apply(transaction.steps, once: activity.digest, id: activity.id)
     }
@@ -101,7 +105,9 @@ package struct InboxService: BlogService {
     /// Some servers send the very same activity when somebody follows again. They could not tell that this one was ignored, so they get a `Reject`, and
     /// the person can follow again a minute later.
     /// - Returns: nil for any other follow.
-    private func refusal(ofCopy activity: VerifiedActivity, to followed: AccountName) async throws(Failure) -> Transaction? {
+    private func refusal(ofCopy activity: VerifiedActivity, to followed: AccountName) async throws(Failure)
+        -> Transaction?
+    {
         let follower = AccountName(activity.person.name)
         func isMarked(_ digest: [UInt8]) async throws(Failure) -> Bool {
             let mark = Template([.literal(.bytes(digest))])
@@ -109,7 +115,8 @@ package struct InboxService: BlogService {
                 mark, from: FederationSpaces.marks, timeout: .none, consistency: .local
             ).tuple != nil
         }
-        guard try await isMarked(Self.end(ofFollowOf: followed, by: follower)), try await isMarked(activity.digest) else {
+        guard try await isMarked(Self.end(ofFollowOf: followed, by: follower)), try await isMarked(activity.digest)
+        else {
             return nil
         }
         let fact = Fact.follow(by: follower, followed)
@@ -120,7 +127,9 @@ package struct InboxService: BlogService {
         return Transaction([.init(.always, [.absent(space: fact.space, .init(fact.template)), reject.step()])])
     }
 
-    private func follow(_ followed: AccountName, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction) async throws {
+    private func follow(_ followed: AccountName, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction)
+        async throws
+    {
         let follower = AccountName(activity.person.name)
         let fact = Fact.follow(by: follower, followed)
         let record = RemoteFollow(of: followed.text, by: follower.text, id: activity.id)
@@ -265,4 +274,3 @@ package struct InboxService: BlogService {
         return SeenActivity.undo(taken, more, once: activity.digest, id: id)
     }
 }
-

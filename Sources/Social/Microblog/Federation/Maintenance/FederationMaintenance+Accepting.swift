@@ -32,9 +32,9 @@ extension FederationMaintenance {
             }
             // If another server was first, the guard finds nothing.
             try await database.commitIfMatched(
-BlogTransaction(
-if: next == nil ? .take(space: BlogSpaces.own, known) : .read(space: BlogSpaces.own, known), steps,
-                federating: .nothing))
+                BlogTransaction(
+                    if: next == nil ? .take(space: BlogSpaces.own, known) : .read(space: BlogSpaces.own, known), steps,
+                    federating: .nothing))
         }
     }
 }

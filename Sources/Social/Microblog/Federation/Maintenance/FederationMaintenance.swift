@@ -25,7 +25,9 @@ struct FederationMaintenance: BlogService {
                 // The cluster does not announce the end of an overload, so wait longer each time.
                 await Task.pause(for: pauses.next())
             }
-            if ContinuousClock.now >= nextPruning, await log.attempt(to: "prune remote data", { try await prune(at: clock.now) }) != nil {
+            if ContinuousClock.now >= nextPruning,
+                await log.attempt(to: "prune remote data", { try await prune(at: clock.now) }) != nil
+            {
                 nextPruning = .now + .seconds(600)
             }
             // Nothing announces these chores. To look for them costs no message to another server.
@@ -76,7 +78,8 @@ struct FederationMaintenance: BlogService {
         named.cluster = place.cluster
         let known = Template(exactly: setting.fields)
         try await database.commitIfMatched(
-BlogTransaction(if: .read(space: BlogSpaces.settings, .init(known)), [.replace(.guard, with: named.fields)]))
+            BlogTransaction(if: .read(space: BlogSpaces.settings, .init(known)), [.replace(.guard, with: named.fields)])
+        )
     }
 
     private func makeKey() async throws {
@@ -86,11 +89,11 @@ BlogTransaction(if: .read(space: BlogSpaces.settings, .init(known)), [.replace(.
         let sealed = key.sealed(try await database.clusterSecret())
         do {
             try await database.commit(
-BlogTransaction(
-[
-                    .absent(space: BlogSpaces.settings, .init(FederationService.keyTemplate)),
-                    .write([.string("federation key"), .bytes(sealed)], to: BlogSpaces.settings),
-                ]))
+                BlogTransaction(
+                    [
+                        .absent(space: BlogSpaces.settings, .init(FederationService.keyTemplate)),
+                        .write([.string("federation key"), .bytes(sealed)], to: BlogSpaces.settings),
+                    ]))
         } catch let failure as Failure where failure.code == .statementFailed {
             // Another server was first.
         }
@@ -155,7 +158,9 @@ BlogTransaction(
         while let person = maintenance.lost.last {
             let name = AccountName(person.name)
             let isMissed = index.read { $0.hasPosts(by: name) || $0.federation.isLinked(name) }
-            if isMissed, !federation.isBlocked(person), federation.person(name) == nil { try await federation.remember(person) }
+            if isMissed, !federation.isBlocked(person), federation.person(name) == nil {
+                try await federation.remember(person)
+            }
             maintenance.lost.removeLast()
         }
     }

@@ -55,7 +55,8 @@ extension BlogIndex.State {
     ///   - person: the user who acts; nil if only the action names somebody.
     ///   - isByServer: whether the transaction runs with a server's rights.
     func outboxSteps(for action: LocalAction, by person: AccountName?, isByServer: Bool) -> [Transaction.Step] {
-        func makeEntry(_ action: OutboxEntry.Action, by name: AccountName? = nil, on id: TupleID? = nil) -> OutboxEntry {
+        func makeEntry(_ action: OutboxEntry.Action, by name: AccountName? = nil, on id: TupleID? = nil) -> OutboxEntry
+        {
             OutboxEntry(
                 action, by: (name ?? person)?.text ?? "", isByServer: isByServer, object: id?.rawValue ?? 0)
         }
@@ -63,7 +64,8 @@ extension BlogIndex.State {
         switch action {
         case .nothing: return []
         case .changeProfile(let name, let account): return [profile(of: name).step(object: account?.id)]
-        case .deleteAccount(let name, let account): return [makeEntry(.deleteAccount, by: name).step(object: account.id)]
+        case .deleteAccount(let name, let account):
+            return [makeEntry(.deleteAccount, by: name).step(object: account.id)]
         case .delete(let id, let author):
             guard mayBeFederated(id.rawValue) else { return [] }
             var entry = makeEntry(.deleting, by: author, on: id)

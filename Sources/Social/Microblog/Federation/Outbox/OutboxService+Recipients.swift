@@ -55,7 +55,8 @@ extension BlogIndex.State {
     /// The people to whom alone an act goes; nil if its audience decides. Users can write any names into their acts, so these count only where they
     /// must: for the person who is blocked.
     private func named(by entry: OutboxEntry) -> [AccountName]? {
-        guard !entry.to.isEmpty, !entry.isForFollowers, entry.isByServer || [.block, .undoBlock].contains(entry.action) else {
+        guard !entry.to.isEmpty, !entry.isForFollowers, entry.isByServer || [.block, .undoBlock].contains(entry.action)
+        else {
             return nil
         }
         let names = entry.to.map { AccountName($0) }

@@ -41,8 +41,16 @@ package struct OutboxService: BlogService {
         let newest = stored.last?.id ?? TupleID(0)
         let listening = Task {
             await withTaskGroup(of: Void.self) { group in
-                group.addTask { await log.attempt(to: "follow the outbox") { try await forward(entriesAfter: newest, from: start, continuation) } }
-                group.addTask { await log.attempt(to: "follow the unreachable instances") { try await forward(hostsHeardFrom: start, continuation) } }
+                group.addTask {
+                    await log.attempt(to: "follow the outbox") {
+                        try await forward(entriesAfter: newest, from: start, continuation)
+                    }
+                }
+                group.addTask {
+                    await log.attempt(to: "follow the unreachable instances") {
+                        try await forward(hostsHeardFrom: start, continuation)
+                    }
+                }
                 await group.next()
                 group.cancelAll()
             }

@@ -23,7 +23,9 @@ extension MastodonAPI {
         onModeration(&routes, .post, "v1/admin/accounts/:id/unsilence", needs: "write:accounts") { call, user in
             let account = try call.account()
             // People here are never limited. A rule for the whole server stays.
-            if account.remote != nil, try await microblog.federationAdmin.rule(for: account.name.text)?.rule.kind == .limit {
+            if account.remote != nil,
+                try await microblog.federationAdmin.rule(for: account.name.text)?.rule.kind == .limit
+            {
                 try await microblog.federationAdmin.removeRule(for: account.name.text, by: user)
             }
             return call.respond(call.entities.moderatedAccount(account))
