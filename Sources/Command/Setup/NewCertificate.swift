@@ -27,6 +27,8 @@ struct NewCertificate {
     func wait() async throws(CLIError) {
         guard let name = plan.publicAddress?.name else { return }
         guard !isPresent(for: name) else { return }
+        // The file may be from before the server's restart. If the problem remains, the server writes it again.
+        unlink(CertificateRenewal.problemFile(in: data))
         Terminal.progress("getting the certificate\n")
         let deadline = ContinuousClock.now + Self.timeout
         var reason = "it takes long; `journalctl -u starling@\(plan.name)` shows more"
