@@ -1,7 +1,6 @@
 """Makes all files of a release, with notes and sums. See script/release."""
 
 import argparse
-import datetime
 import hashlib
 import re
 import shutil
@@ -13,46 +12,16 @@ import check_archive
 import check_package
 import container
 import debian_package
+import release_number
 from contents import Program, output
 
-HEADER, API, CHANGES = Path("Sources/Base/CVersion/include/CVersion.h"), Path("Sources/Social/WebResources/openapi.json"), Path("CHANGELOG.md")
-NUMBER = re.compile(r"(0|[1-9]\d*)\.(0|[1-9]\d*)\.(0|[1-9]\d*)")
 BUILD = "swift build -c release --product starling"
 
 
-def replaced(file: Path, pattern: str, text: str) -> None:
-    old = file.read_text(encoding="utf-8")
-    new, count = re.subn(pattern, lambda _: text, old, count=1, flags=re.MULTILINE)
-    if not count:
-        raise SystemExit(f"{file}: there is no line like {pattern}")
-    file.write_text(new, encoding="utf-8")
-
-
-def number() -> str:
-    found = re.search(r'STARLING_VERSION "(.*)"', HEADER.read_text(encoding="utf-8"))
-    if not found:
-        raise SystemExit(f"{HEADER} defines no STARLING_VERSION")
-    return found[1]
-
-
-def set_number(new: str) -> None:
-    """The first part of the changes, which is named after the release before, gets its own name."""
-    if not NUMBER.fullmatch(new):
-        raise SystemExit(f'"{new}" is no number like 1.2.3')
-    if [int(part) for part in new.split(".")] <= [int(part) for part in number().split(".")]:
-        raise SystemExit(f"{new} is not above {number()}, the number of the last release")
-    replaced(CHANGES, r"^## After .*$", f"## {new}, {datetime.datetime.now(datetime.UTC).date()}")
-    replaced(HEADER, r"^#define STARLING_VERSION .*$", f'#define STARLING_VERSION "{new}"')
-    replaced(API, r'^  "version": .*$', f'  "version": "{new}",')
-    print(f"this is {new} now. Look at `git diff`, then: git commit -am 'Release {new}' && script/release")
-
-
-def notes(version: str) -> str:
-    """What the changes say about this version, which has to be what they begin with."""
-    parts = re.split(r"^## ", CHANGES.read_text(encoding="utf-8"), flags=re.MULTILINE)
+def notes() -> str:
+    """The first section of the change log, which is about the current version."""
+    parts = re.split(r"^## ", release_number.CHANGES.read_text(encoding="utf-8"), flags=re.MULTILINE)
     title, _, text = parts[1].partition("\n")
-    if title.split(",")[0] != version:
-        raise SystemExit(f"{CHANGES} begins with “{title}”, and not with {version}. Choose the next number: script/release --number 1.2.3")
     return f"# Starling {title}\n\n{text.strip()}\n"
 
 
@@ -81,7 +50,7 @@ def make(program: Program, commit: str, check: bool) -> Path:
     sources = f"starling-{program.version}"
     subprocess.run(["git", "archive", f"--prefix={sources}/", "-o", folder / f"{sources}-sources.tar.gz", "HEAD"], check=True)
     shutil.copyfile("packaging/Containerfile", folder / "Containerfile")
-    (folder / "NOTES.md").write_text(notes(program.version), encoding="utf-8")
+    (folder / "NOTES.md").write_text(notes(), encoding="utf-8")
     sums = [f"{hashlib.sha256(file.read_bytes()).hexdigest()}  {file.name}\n" for file in sorted(folder.iterdir())]
     (folder / "SHA256SUMS").write_text("".join(sums), encoding="utf-8")
     if check:
@@ -93,22 +62,21 @@ def make(program: Program, commit: str, check: bool) -> Path:
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="script/release", description=__doc__)
-    parser.add_argument("--number", metavar="1.2.3", help="only give this number to what comes next, in all files that name it")
+    parser.add_argument("--number", metavar="1.2.3", help="only write the next release's number to the program and all packages")
     parser.add_argument("--program", type=Path, help="a program that was built from this commit; without it a release build is made")
     parser.add_argument("--check", action="store_true", help="try everything in clean systems; needs root")
     arguments = parser.parse_args()
     if arguments.number:
-        return set_number(arguments.number)
-    version = number()
-    notes(version)
-    commit = check_commit(version)
+        release_number.advance(arguments.number)
+        print(f"The next release is {arguments.number}. Read `git diff`, then: git commit -am 'Begin {arguments.number}'")
+        return
+    commit = check_commit(release_number.current())
     if not arguments.program:
         subprocess.run(["script/bootstrap", "package"], check=True)
         subprocess.run(BUILD.split(), check=True)
     folder = make(Program.at(arguments.program or Path(".build/release/starling")), commit, arguments.check)
     for file in sorted(folder.iterdir()):
         print(f"{file.stat().st_size / 1e6:8.1f} MB  {file}")
-    return None
 
 
 main()

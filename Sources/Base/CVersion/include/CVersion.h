@@ -1,8 +1,8 @@
 #ifndef STARLING_CVERSION_H
 #define STARLING_CVERSION_H
 
-/// The number of this release, or of the last one before it. `script/release --number` writes it.
-#define STARLING_VERSION "0.1.0"
+/// The number of this release, or of the next one. `script/release --number` writes it here and to all packages.
+#define STARLING_VERSION "0.2.0"
 
 #ifdef __cplusplus
 extern "C"
