@@ -30,7 +30,7 @@ class Block(NamedTuple):
 
 def every_page():
     """All that people read."""
-    return [*sorted(ROOT.glob("*.md")), *sorted((ROOT / "docs").rglob("*.md"))]
+    return [*sorted(ROOT.glob("*.md")), ROOT / "Benchmarks/README.md", *sorted((ROOT / "docs").rglob("*.md"))]
 
 
 def chosen(places):
