@@ -5,9 +5,9 @@
 
 namespace {
 
-#if __has_embed("../../.git/logs/HEAD")
+#if __has_embed("../../../.git/logs/HEAD")
 constexpr char log[] = {
-#embed "../../.git/logs/HEAD" suffix(, 0) if_empty('-', 0)
+#embed "../../../.git/logs/HEAD" suffix(, 0) if_empty('-', 0)
 };
 #else
 // `git archive` fills it in.
