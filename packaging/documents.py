@@ -26,7 +26,7 @@ def installed() -> dict[str, str]:
     found = {}
     for file in files:
         if file.endswith(".png") or "/tests/" in file:
-            continue  # Only the README has these pictures.
+            continue  # The installed manual has no screenshots.
         place = next(place for place in PLACES if file == place or file.startswith(f"{place}/"))
         found[file] = os.path.normpath(f"{PLACES[place]}/{file.removeprefix(place)}".strip("/"))
     return found
