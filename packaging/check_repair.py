@@ -41,7 +41,7 @@ def check_restart(c: Machine) -> None:
 def check_restore(b: Machine, spare: Machine) -> None:
     """A backup becomes the service of a new machine, which then is reset. On the way, a server that nobody can use is reset, too."""
     expect(spare, "starling setup --yes", "Server a runs")
-    expect(spare, "starling setup --reset --yes", "begins anew")
+    expect(spare, "starling setup --reset --yes", "starts over")
     b.run("""starling tuple write notes '["kept"]' && starling operator snapshot save --out /root/saved""")
     shutil.copyfile(b.root / "root/saved", spare.root / "root/saved")
     spare.run(f"starling cluster plan --servers a={spare.address}:7440 --out /root/new")
@@ -49,7 +49,7 @@ def check_restore(b: Machine, spare: Machine) -> None:
     expect(spare, restore, "sudo starling setup --name a")
     expect(spare, "starling setup --yes", "Server a runs")
     expect(spare, "starling tuple read notes '[null]'", "kept")
-    expect(spare, "starling setup --reset --yes", "begins anew")
+    expect(spare, "starling setup --reset --yes", "starts over")
     print("a restored backup became the service of another machine")
 
 

@@ -5,7 +5,7 @@ import Glibc
 struct StarlingCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "starling",
-        abstract: "A microblog and a tuplespace that go on when a machine fails.",
+        abstract: "A microblog and a tuplespace that keep working when a machine fails.",
         discussion: """
             Three to seven servers replicate one tuplespace. You can use any of them, and it works as long as a \
             majority of them runs. Start a whole cluster on this machine:

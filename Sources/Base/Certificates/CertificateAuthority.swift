@@ -41,7 +41,7 @@ public struct CertificateAuthority: Sendable, CustomStringConvertible {
     /// - Throws: if the certificate is not an authority's, or the key is not its own. `place` names the source of both in errors.
     init(certificate: Certificate, key: Certificate.PrivateKey, place: String) throws(InputError) {
         guard certificate.isAuthority else {
-            throw InputError(place, "is a node's certificate, and not an authority's")
+            throw InputError(place, "is a node's certificate, not an authority's")
         }
         guard certificate.publicKey == key.publicKey else {
             throw InputError(place, "the key beside it belongs to another certificate")

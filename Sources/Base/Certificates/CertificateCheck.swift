@@ -13,7 +13,7 @@ public enum CertificateCheck {
     public static func member(
         of chain: [Certificate], authorities: [Certificate], now: Date = Date()
     ) async throws(InputError) -> CurvePublicKey {
-        guard let leaf = chain.first else { throw InputError("certificate", "none was shown") }
+        guard let leaf = chain.first else { throw InputError("certificate", "no certificate was presented") }
         let place = "certificate of \"\(leaf.subjectName)\""
         if let problem = timeProblem(leaf, now: now) { throw InputError(place, problem) }
         var verifier = Verifier(rootCertificates: CertificateStore(authorities)) { RFC5280Policy() }
@@ -30,7 +30,7 @@ public enum CertificateCheck {
             throw InputError(
                 place, "was issued by \"\(leaf.issuerName)\", and not by an authority that is trusted here: \(trusted)")
         }
-        guard !leaf.isAuthority else { throw InputError(place, "is an authority's, and not a server's") }
+        guard !leaf.isAuthority else { throw InputError(place, "is an authority's, not a server's") }
         guard let member = leaf.memberKey else { throw InputError(place, "names no member's key") }
         return member
     }

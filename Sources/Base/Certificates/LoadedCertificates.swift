@@ -30,12 +30,12 @@ extension CertificateFiles {
         }
         guard let named = chain[0].memberKey else {
             throw InputError(
-                certificate, "names no member's key: `starling cert node` makes certificates that do")
+                certificate, "names no member's key: create the certificate with `starling cert node`")
         }
         guard named == member else {
             throw InputError(
                 certificate,
-                "is for a server with the key \(named), and this one has \(member): `starling cert node` with its present plan file makes one"
+                "is for a server with the key \(named), and this one has \(member): run `starling cert node` with its current plan file"
             )
         }
         if let problem = CertificateCheck.timeProblem(chain[0], now: now) {

@@ -58,7 +58,7 @@ enum PEM {
         guard !key.isEncrypted else {
             throw InputError(
                 path,
-                "has a password, which nobody is there to type. This writes it without one: openssl pkey -in \(path) -out NEW"
+                "has a password, which a server cannot enter. Remove it with: openssl pkey -in \(path) -out NEW"
             )
         }
         guard key.bytes != nil else { throw InputError(path, "the private key is damaged: copy the file again") }

@@ -100,11 +100,11 @@ struct PEMBlock: Equatable {
         let format = blocks.first?.isFile == true ? " -inform DER" : ""
         return switch blocks.first?.label {
         case "PKCS7"?:
-            "it is a PKCS#7 file. This makes PEM of it: openssl pkcs7 -print_certs\(format) -in \(path) -out NEW"
+            "it is a PKCS#7 file. Convert it to PEM: openssl pkcs7 -print_certs\(format) -in \(path) -out NEW"
         case "PKCS12"?:
-            "it is a PKCS#12 file, with a password. This makes PEM of it, with certificate and key: openssl pkcs12 -nodes -in \(path) -out NEW"
+            "it is a PKCS#12 file, with a password. Convert its certificate and key to PEM: openssl pkcs12 -nodes -in \(path) -out NEW"
         case let label? where label.hasSuffix("CERTIFICATE REQUEST"):
-            "it is a request, and the authority's answer to it is needed"
+            "it is a request for a certificate; use the certificate that the authority issued for it"
         case "PUBLIC KEY"?: "it is a public key"
         case let label? where label.hasSuffix(keyLabel): "it is a key"
         default: blocks.contains(where: \.isCertificate) ? "it is a certificate" : nil

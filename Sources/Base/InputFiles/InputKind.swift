@@ -11,9 +11,9 @@ public enum InputKind: String, CaseIterable, Sendable {
     case json = "a policy or statement"
     case message = "a message"
     case fortunes = "a file of fortunes"
-    case ownData = "a file of one's own data"
+    case ownData = "a file of account data"
     /// Rules for other servers.
-    case blocklist = "a list of rules for servers"
+    case blocklist = "a list of federation rules"
     /// The whole history has no limit.
     case historyLine = "a line of a history"
 

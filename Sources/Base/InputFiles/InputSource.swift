@@ -10,7 +10,7 @@ final class InputSource {
 
     init(_ path: String) throws(InputError) {
         name = path == InputFile.standardInput ? "standard input" : path
-        guard !path.isEmpty else { throw InputError("\"\"", "is no file's name") }
+        guard !path.isEmpty else { throw InputError("\"\"", "is not a file name") }
         let shared = OpenDescriptor.number(named: path)
         descriptor = shared.map(OpenDescriptor.copy) ?? Self.open(path)
         guard descriptor >= 0 else { throw problem("read") }
@@ -75,13 +75,13 @@ final class InputSource {
         guard size == nil else { return }
         // `/var/tmp` is meant for large files.
         let copy: Int32 = ["/var/tmp", "/tmp"].lazy.map(Self.unnamedFile).first { $0 >= 0 } ?? -1
-        guard copy >= 0 else { throw problem("kept in /var/tmp meanwhile") }
+        guard copy >= 0 else { throw problem("buffered in /var/tmp") }
         var isKept = false
         defer { if !isKept { close(copy) } }
         while true {
             let piece = try next()
             guard !piece.isEmpty else { break }
-            guard OpenDescriptor.write(piece, to: copy) else { throw problem("kept in /var/tmp meanwhile") }
+            guard OpenDescriptor.write(piece, to: copy) else { throw problem("buffered in /var/tmp") }
         }
         isKept = true
         close(descriptor)

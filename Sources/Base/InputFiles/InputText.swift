@@ -62,7 +62,7 @@ public enum InputText {
             case .latin: "Latin-1 (Windows-1252). \(advice("WINDOWS-1252"))"
             case .unmarkedUTF16(let name): "UTF-16 without a byte-order mark. \(advice(name))"
             case .damagedUTF16: "UTF-16 that is damaged or cut short there"
-            case .none: "no text, but something like a picture, an archive or a program"
+            case .none: "binary data, such as a picture, an archive or a program"
             }
         return InputError(
             "\(name), line \(found.line), column \(found.column)", "is not UTF-8: the file seems to be \(words)")

@@ -105,7 +105,7 @@ extension OutgoingHTTP {
             if limits.cutsReplies, part.readableBytes >= room { break }
             guard part.readableBytes <= room else {
                 throw OutgoingFailure(
-                    .refused, "the answer of \(request.url.host) has more than \(limits.replyBytes) bytes")
+                    .refused, "the response from \(request.url.host) has more than \(limits.replyBytes) bytes")
             }
         }
         return OutgoingReply(
@@ -147,7 +147,7 @@ extension OutgoingHTTP {
             named = hosts
         case .publicPages(let hosts):
             guard url.hasName, url.port == (url.isSecure ? 443 : 80) else {
-                throw OutgoingFailure(.refused, "\(url.authority) is no host name, or has an unusual port")
+                throw OutgoingFailure(.refused, "\(url.authority) is not a host name, or has an unusual port")
             }
             named = hosts
         }

@@ -15,17 +15,17 @@ extension OutgoingHTTP {
         let end = ContinuousClock.now + (timeout ?? limits.inAll)
         var url = url
         for _ in 0...redirects {
-            guard isAllowed(url) else { throw OutgoingFailure(.refused, "\(url.host) may not be asked") }
+            guard isAllowed(url) else { throw OutgoingFailure(.refused, "requests to \(url.host) are not allowed") }
             let request = OutgoingRequest("GET", url, headers: headers(url))
             let reply = try await send(request, within: max(.zero, end - .now), replyBytes: replyBytes)
             guard [301, 302, 303, 307, 308].contains(reply.status), let place = reply.header("Location") else {
                 return (reply, url)
             }
             guard let next = url.address(of: place) else {
-                throw OutgoingFailure(.refused, "\(url.host) redirects to no page")
+                throw OutgoingFailure(.refused, "\(url.host) redirects to an invalid address")
             }
             url = next
         }
-        throw OutgoingFailure(.refused, "\(url.host) redirects again and again")
+        throw OutgoingFailure(.refused, "\(url.host) redirects too many times")
     }
 }

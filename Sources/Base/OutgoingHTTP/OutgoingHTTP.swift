@@ -56,8 +56,8 @@ public final class OutgoingHTTP: Sendable {
 
     /// The reason why requests never go to this address if a stranger names it. Nil if the text of the address shows no reason.
     public static func problem(with url: OutgoingURL) -> String? {
-        guard url.isSecure, url.port == 443 else { return "an address begins with https:// and names no port" }
-        return url.hasName ? nil : "an address names its host, and not where in the network that is"
+        guard url.isSecure, url.port == 443 else { return "the URL must begin with https:// and have no port" }
+        return url.hasName ? nil : "the URL must have a host name, not an IP address"
     }
 
     /// - Parameters:
@@ -66,7 +66,7 @@ public final class OutgoingHTTP: Sendable {
     static func address(
         among addresses: [IPAddress], of name: String, last: IPAddress? = nil, hasFailed: Bool = false
     ) throws(OutgoingFailure) -> IPAddress {
-        guard let first = addresses.first else { throw OutgoingFailure(.unknownName, "no address is known of \(name)") }
+        guard let first = addresses.first else { throw OutgoingFailure(.unknownName, "\(name) cannot be resolved") }
         guard addresses.allSatisfy(\.isPublic) else {
             throw OutgoingFailure(.refused, "\(name) is not on the public Internet")
         }

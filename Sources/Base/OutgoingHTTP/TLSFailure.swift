@@ -36,10 +36,10 @@ public struct TLSFailure: CustomStringConvertible {
                 "its certificate has expired, or comes from an authority that this machine does not trust",
                 isOfCertificate: true)
         case "WRONG_VERSION_NUMBER"?, "HTTP_REQUEST"?:
-            self.init("it does not encrypt there: an address with http:// may be right")
+            self.init("it does not use TLS on this port: try http://")
         case let reason?:
-            self.init("it does not agree on an encryption: \(reason.lowercased().replacing("_", with: " "))")
-        case nil: self.init("it hung up before the connection was encrypted")
+            self.init("the TLS handshake failed: \(reason.lowercased().replacing("_", with: " "))")
+        case nil: self.init("it closed the connection during the TLS handshake")
         }
     }
 }

@@ -46,11 +46,11 @@ public struct Endpoint: Hashable, Sendable, CustomStringConvertible {
     public static func hint(_ text: String) -> String {
         let colons = text.utf8.count { $0 == UInt8(ascii: ":") }
         return if text.contains("://") {
-            ": leave out what stands before the host and behind the port"
+            ": remove the text before the host and after the port"
         } else if text.contains(";") {
             ": separate addresses by commas"
         } else if !text.contains("["), text.contains("::") || colons > 4 {
-            ": an IPv6 address stands in brackets, as in [::1]:7460"
+            ": put an IPv6 address in brackets, as in [::1]:7460"
         } else if UInt16(text.drop { $0 == ":" }) != nil {
             ": the host is missing"
         } else if colons == 0 || text.hasSuffix("]") {

@@ -96,7 +96,7 @@ public final class ZAPAuthenticator: Sendable {
             }
         } catch {
             // The context was shut down, so there will be no more handshakes. After any other error, libzmq would admit everybody.
-            guard error.isTermination else { fatalError("nobody can be authenticated any more: \(error)") }
+            guard error.isTermination else { fatalError("authentication has stopped working: \(error)") }
         }
     }
 

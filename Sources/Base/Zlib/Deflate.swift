@@ -31,7 +31,7 @@ public func gzipped(_ bytes: [UInt8], isForMany: Bool = false) -> [UInt8] {
                 stream.pointee.next_in = input.baseAddress
                 stream.pointee.avail_in = UInt32(input.count)
                 (stream.pointee.next_out, stream.pointee.avail_out) = (output.baseAddress, UInt32(most))
-                precondition(deflate(stream, Z_FINISH) == Z_STREAM_END, "zlib needs more room than it said")
+                precondition(deflate(stream, Z_FINISH) == Z_STREAM_END, "zlib needs a larger buffer than it reported")
             }
             count = most - Int(stream.pointee.avail_out)
         }

@@ -37,7 +37,7 @@ struct AdaptorCommand: AsyncParsableCommand {
 
     @Option(
         name: [.customShort("c"), .customLong("file")],
-        help: ArgumentHelp("The file of an adaptor; may be repeated.", valueName: "file"))
+        help: ArgumentHelp("An adaptor's config file; may be repeated.", valueName: "file"))
     var files: [String] = []
     @Option(help: ArgumentHelp("Without a file: the user.", valueName: "user"))
     var name: String?
@@ -45,7 +45,8 @@ struct AdaptorCommand: AsyncParsableCommand {
     var listen: String?
     @Option(
         help: ArgumentHelp(
-            "Without a file: the most connections at once. Default: \(AdaptorFile.usualClients).", valueName: "count")
+            "Without a file: the maximum number of connections. Default: \(AdaptorFile.usualClients).",
+            valueName: "count")
     )
     var maxClients: Int?
     @Option(help: ArgumentHelp("The address of the naming service; needs --shared.", valueName: "host:port"))
@@ -55,7 +56,7 @@ struct AdaptorCommand: AsyncParsableCommand {
             "The address of the shared adaptor to which --naming leads; its tuples belong to the user in their first field.",
             valueName: "host:port"))
     var shared: String?
-    @Flag(help: "Accept connections from other machines: whoever connects can read and write everything.")
+    @Flag(help: "Accept connections from other machines: anyone who connects can read and write everything.")
     var open = false
     @OptionGroup(title: "Cluster")
     var connection: ConnectionOptions
@@ -63,15 +64,15 @@ struct AdaptorCommand: AsyncParsableCommand {
     func validate() throws {
         guard (name == nil) == (listen == nil) else { throw ValidationError("--name and --listen go together") }
         guard (naming == nil) == (shared == nil) else {
-            throw ValidationError("--naming and --shared go together: names lead to an adaptor that all may use")
+            throw ValidationError("--naming and --shared go together: all names resolve to the shared adaptor")
         }
         guard !files.isEmpty || name != nil || naming != nil else {
-            throw ValidationError("say -c FILE, or --name USER and --listen HOST:PORT, or --naming and --shared")
+            throw ValidationError("give -c FILE, or --name USER and --listen HOST:PORT, or --naming and --shared")
         }
         if maxClients != nil, name == nil { throw ValidationError("--max-clients is for an adaptor without a file") }
         if let maxClients, !AdaptorFile.clientRange.contains(maxClients) {
             throw ValidationError(
-                "--max-clients is \(AdaptorFile.clientRange.lowerBound) to \(AdaptorFile.clientRange.upperBound), and not \(maxClients)"
+                "--max-clients must be \(AdaptorFile.clientRange.lowerBound) to \(AdaptorFile.clientRange.upperBound), not \(maxClients)"
             )
         }
     }
@@ -111,7 +112,7 @@ struct AdaptorCommand: AsyncParsableCommand {
         var endpoints: [AdaptorEndpoint] = []
         for adaptor in adaptors {
             if let other = endpoints.first(where: { $0.name == adaptor.name }) {
-                throw CLIError(.wrongUsage, "\(other.origin) and \(adaptor.origin) have the name \(adaptor.name) both")
+                throw CLIError(.wrongUsage, "\(other.origin) and \(adaptor.origin) both have the name \(adaptor.name)")
             }
             let place = adaptor.origin == "--listen" ? adaptor.origin : "\(adaptor.origin): adapter"
             endpoints.append(
@@ -133,7 +134,7 @@ struct AdaptorCommand: AsyncParsableCommand {
                 continue
             }
             throw CLIError(
-                .wrongUsage, "\(other.origin) and \(endpoint.origin) have the port \(endpoint.address.port) both")
+                .wrongUsage, "\(other.origin) and \(endpoint.origin) both have the port \(endpoint.address.port)")
         }
         return endpoints
     }

@@ -55,7 +55,7 @@ struct AdaptorFile {
                     "\"\(key.string ?? "?")\" is not known here; the keys are name, uri, notify, filters and adapter")
             }
         }
-        guard !name.isEmpty else { throw CLIError(.wrongUsage, "\(path): name is missing: whose adaptor it is") }
+        guard !name.isEmpty else { throw CLIError(.wrongUsage, "\(path): name is missing: the adaptor's user") }
         if let problem = TokenRecord.problem(inName: name) {
             throw CLIError(.wrongUsage, "\(path): a user's name \(problem)")
         }
@@ -73,7 +73,7 @@ struct AdaptorFile {
         case "max_clients":
             guard let clients = value.int, Self.clientRange.contains(clients) else {
                 throw YAMLFile.failure(
-                    path, value, "max_clients is \(Self.clientRange.lowerBound) to \(Self.clientRange.upperBound)")
+                    path, value, "max_clients must be \(Self.clientRange.lowerBound) to \(Self.clientRange.upperBound)")
             }
             self.clients = clients
         default:
@@ -84,7 +84,7 @@ struct AdaptorFile {
 
     private static func port(_ node: Node, _ path: String) throws(CLIError) -> UInt16 {
         guard let port = node.int.flatMap(UInt16.init(exactly:)), port > 0 else {
-            throw YAMLFile.failure(path, node, "port is 1 to 65535")
+            throw YAMLFile.failure(path, node, "port must be 1 to 65535")
         }
         return port
     }

@@ -8,7 +8,7 @@ struct AdminCommand: ParsableCommand {
               starling admin site --name 'Elm Street' --rule 'Be kind.'
               starling admin invite --people 50
               starling admin topic grant news --post alice         only she may post there
-              starling admin usage                                 who keeps how many pictures
+              starling admin usage                                 storage used by each user
               starling admin audit
               starling admin token create --user alice
               starling admin policy set blog '{"write":[["signed-in"],[{"caller-in":0}]],"take":[[{"caller-in":0},{"role":"admin"}]]}'

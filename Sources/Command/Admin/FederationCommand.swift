@@ -8,13 +8,13 @@ import WebBasics
 
 struct FederationCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "federation", abstract: "Let people here and on Mastodon and other servers follow each other.",
+        commandName: "federation", abstract: "Federate with Mastodon and other ActivityPub instances.",
         discussion: """
-              starling admin federation                            the state, and servers that do not answer
+              starling admin federation                            the state, and unreachable instances
               starling admin federation on
               starling admin federation block spam.example --comment 'sends advertising'
               starling admin federation rules import blocklist.csv
-              starling admin federation refused                    what did not pass, and why
+              starling admin federation refused                    refused activities, with reasons
 
             All servers need the same public-address, which begins with https://. It can never be changed after that.
             """,
@@ -29,7 +29,7 @@ struct FederationCommand: AsyncParsableCommand {
 struct FederationStateCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "state",
-        abstract: "Show whether federation is on, what is missing, and servers that do not answer.",
+        abstract: "Show whether federation is on, what is missing, and which instances are unreachable.",
         discussion: "  starling admin federation state")
 
     @OptionGroup var connection: ConnectionOptions
@@ -45,7 +45,7 @@ struct FederationOnCommand: AsyncParsableCommand {
         commandName: "on", abstract: "Turn federation on, or resume it after a restore.",
         discussion: """
               starling admin federation on
-              starling admin federation on --only-allowed on       nobody can follow people here until you allow their server
+              starling admin federation on --only-allowed on       federate only with instances that you allow
             """)
 
     @Option(
@@ -67,11 +67,11 @@ struct FederationOnCommand: AsyncParsableCommand {
 
 struct FederationOffCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "off", abstract: "Turn federation off. The servers of your followers are told.",
+        commandName: "off", abstract: "Turn federation off. Your followers' instances are notified.",
         discussion: """
               starling admin federation off
 
-            Keep the site running for a week: other servers check who says so.
+            Keep the site running for a week: other instances fetch its keys to verify the notice.
             """)
 
     @OptionGroup var connection: ConnectionOptions
@@ -91,18 +91,18 @@ struct FederationSettingsCommand: AsyncParsableCommand {
               starling admin federation settings --only-allowed on
               starling admin federation settings --signed-requests on --public-rules off
 
-            What you leave out stays as it is.
+            Omitted settings do not change.
             """)
 
     @Option(help: ArgumentHelp(FederationText.onlyAllowed, valueName: "choice")) var onlyAllowed: OnOrOff?
     @Option(
         help: ArgumentHelp(
-            "on: other servers must sign requests for posts and profiles, so that blocked ones get none. Or off.",
+            "on or off: remote instances must sign requests for posts and profiles, so that blocked ones get none.",
             valueName: "choice"))
     var signedRequests: OnOrOff?
     @Option(
         help: ArgumentHelp(
-            "on: everybody can see which servers are blocked or limited, without your comments. Or off.",
+            "on or off: everybody can see which instances are blocked or limited, without your comments.",
             valueName: "choice"))
     var publicRules: OnOrOff?
     @OptionGroup var connection: ConnectionOptions
@@ -131,11 +131,11 @@ struct FederationSettingsCommand: AsyncParsableCommand {
 struct FederationRefusedCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "refused",
-        abstract: "Show what did not pass between this site and others in the last week, and why.",
+        abstract: "Show the incoming and outgoing activities that were refused in the last week, and why.",
         discussion: """
               starling admin federation refused
 
-            A wrong signature often means that a clock is wrong, here or there.
+            A wrong signature often means that the local or the remote clock is wrong.
             """)
 
     @OptionGroup var connection: ConnectionOptions
@@ -167,7 +167,7 @@ enum OnOrOff: String, ExpressibleByArgument, CaseIterable { case on, off }
 
 /// Prints the state of federation.
 enum FederationText {
-    static let onlyAllowed = "on: only servers that you allow can federate with this site. Or off."
+    static let onlyAllowed = "on or off: only instances that you allow can federate with this site."
 
     static func choices(_ setting: FederationSetting?) -> [(name: String, isOn: Bool)] {
         [
@@ -196,12 +196,12 @@ enum FederationText {
         for problem in problems { Terminal.line("problem: \(problem)") }
         guard overview.setting != nil else { return }
         for choice in choices(overview.setting) where choice.isOn { Terminal.line("\(choice.name): on") }
-        Terminal.line("followers on other servers: \(overview.followers)")
+        Terminal.line("remote followers: \(overview.followers)")
         Terminal.line("waiting to be sent: \(overview.waiting)")
-        if overview.late > 0 { Terminal.line("refused for now, and tried again: \(overview.late)") }
+        if overview.late > 0 { Terminal.line("waiting for a retry: \(overview.late)") }
         for record in overview.silent {
             Terminal.line("no answer since \(Timestamp.iso8601(milliseconds: record.silentSince)): \(record.host)")
         }
-        Terminal.line("rules for other servers: \(overview.rules)")
+        Terminal.line("rules for remote instances: \(overview.rules)")
     }
 }

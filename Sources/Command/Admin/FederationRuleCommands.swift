@@ -8,7 +8,7 @@ import TupleJSON
 
 /// What the commands for one server have in common.
 struct RuleOptions: ParsableArguments {
-    @Argument(help: "The server, such as b.example, or the full name of a person there.")
+    @Argument(help: "The instance, such as b.example, or a remote account, such as bea@b.example.")
     var host: String
     @Option(help: ArgumentHelp("The reason, for other admins.", valueName: "text")) var comment: String?
     @OptionGroup var connection: ConnectionOptions
@@ -42,12 +42,12 @@ extension HostRule {
 
 struct FederationBlockCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "block", abstract: "Block a server with its subdomains, or one person there.",
+        commandName: "block", abstract: "Block an instance with its subdomains, or one remote account.",
         discussion: """
               starling admin federation block spam.example --comment 'sends advertising'
               starling admin federation block bea@b.example
 
-            Nothing passes in either direction, and everything that its people wrote here is deleted.
+            Nothing is exchanged in either direction, and the local copies of its users' posts are deleted.
             """)
 
     @OptionGroup var rule: RuleOptions
@@ -57,44 +57,48 @@ struct FederationBlockCommand: AsyncParsableCommand {
 
 struct FederationLimitCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "limit", abstract: "Show the posts of a server only to its people's followers.",
+        commandName: "limit", abstract: "Show the posts of an instance only to their authors' followers.",
         discussion: """
               starling admin federation limit b.example
               starling admin federation limit b.example --pictures off --reports off
 
-            Its people can notify only those who follow them.
+            Its users can notify only their followers.
             """)
 
     @OptionGroup var rule: RuleOptions
-    @Option(help: ArgumentHelp("off: show no pictures from there. Or on.", valueName: "choice")) var pictures: OnOrOff?
-    @Option(help: ArgumentHelp("off: ignore reports from there. Or on.", valueName: "choice")) var reports: OnOrOff?
+    @Option(help: ArgumentHelp("on or off: show pictures from this instance.", valueName: "choice")) var pictures:
+        OnOrOff?
+    @Option(help: ArgumentHelp("on or off: accept reports from this instance.", valueName: "choice")) var reports:
+        OnOrOff?
 
     func run() async throws { try await rule.change(.limit, pictures: pictures, reports: reports) }
 }
 
 struct FederationAllowCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "allow", abstract: "Put a server on the list of allowed ones.",
+        commandName: "allow", abstract: "Add an instance to the allow list.",
         discussion: """
               starling admin federation allow b.example
               starling admin federation allow b.example --pictures off     but show no pictures from there
 
-            This also ends a block. Only with the setting --only-allowed, all other servers are refused.
+            This also ends a block. Other instances are refused only if the setting --only-allowed is on.
             """)
 
     @OptionGroup var rule: RuleOptions
-    @Option(help: ArgumentHelp("off: show no pictures from there. Or on.", valueName: "choice")) var pictures: OnOrOff?
-    @Option(help: ArgumentHelp("off: ignore reports from there. Or on.", valueName: "choice")) var reports: OnOrOff?
+    @Option(help: ArgumentHelp("on or off: show pictures from this instance.", valueName: "choice")) var pictures:
+        OnOrOff?
+    @Option(help: ArgumentHelp("on or off: accept reports from this instance.", valueName: "choice")) var reports:
+        OnOrOff?
 
     func run() async throws { try await rule.change(.allow, pictures: pictures, reports: reports) }
 }
 
 struct FederationUnblockCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "unblock", abstract: "Remove the rule for a server or person, whatever it says.",
+        commandName: "unblock", abstract: "Remove any rule for an instance or a remote account.",
         discussion: "  starling admin federation unblock spam.example")
 
-    @Argument(help: "The server, such as b.example, or the full name of a person there.")
+    @Argument(help: "The instance, such as b.example, or a remote account, such as bea@b.example.")
     var host: String
     @OptionGroup var connection: ConnectionOptions
 
@@ -110,7 +114,7 @@ struct FederationUnblockCommand: AsyncParsableCommand {
 
 struct FederationRulesCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "rules", abstract: "List, import and export the rules for other servers.",
+        commandName: "rules", abstract: "List, import and export the rules for remote instances.",
         discussion: """
               starling admin federation rules                      all of them
               starling admin federation rules list spam            those with this word
@@ -126,7 +130,7 @@ struct RulesListCommand: AsyncParsableCommand {
         commandName: "list", abstract: "List the rules in alphabetical order.",
         discussion: "  starling admin federation rules list spam")
 
-    @Argument(help: "A part of the server's name or of the comment.") var text: String?
+    @Argument(help: "A part of the instance's name or of the comment.") var text: String?
     @OptionGroup var connection: ConnectionOptions
     @Flag(help: "Print JSON.") var json = false
 
@@ -148,10 +152,10 @@ struct RulesExportCommand: AsyncParsableCommand {
               starling admin federation rules export > blocklist.csv
               starling admin federation rules export --allowed > allowed.csv
 
-            Rules for single people are not in the list, because Mastodon has none.
+            Rules for single accounts are not in the list, because Mastodon has none.
             """)
 
-    @Flag(help: "Print the list of allowed servers.") var allowed = false
+    @Flag(help: "Print the list of allowed instances.") var allowed = false
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
@@ -163,21 +167,22 @@ struct RulesExportCommand: AsyncParsableCommand {
 
 struct RulesImportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "import", abstract: "Apply a list of rules that a Mastodon server exported, or that people share.",
+        commandName: "import",
+        abstract: "Apply a list of rules that a Mastodon instance exported, or a shared blocklist.",
         discussion: """
               starling admin federation rules import blocklist.csv
               starling admin federation rules import --usual allow friends.txt
               curl -s https://lists.example/blocklist.csv | starling admin federation rules import --yes -
 
-            It says what will change, and asks before it applies that. Rules that are stricter than those in the list stay. \
-            A list may also have just a server in each line.
+            It shows what will change, and asks for confirmation. Rules that are stricter than those in the list stay. \
+            A list may also have just one domain in each line.
             """)
 
     enum Usual: String, ExpressibleByArgument, CaseIterable { case block, limit, allow }
 
     @Argument(help: "The file, or - for standard input.") var file: String
     @Option(
-        help: ArgumentHelp("The rule for servers without one in the list: block, limit or allow.", valueName: "rule"))
+        help: ArgumentHelp("The rule for instances without one in the list: block, limit or allow.", valueName: "rule"))
     var usual = Usual.block
     @Flag(help: "Also replace rules that are stricter than those in the list.") var weaker = false
     @Flag(help: "Do not ask for confirmation.") var yes = false

@@ -56,7 +56,7 @@ struct OperatorStore: SharedTupleStore, TupleStoreWrapper {
     static func warnOfFirstAccount(_ microblog: Microblog) async throws {
         guard try await microblog.accounts.confirmNoAccounts() else { return }
         Terminal.complain(
-            "there are no accounts yet, and this ends with the first one: say it again after starling admin user create"
+            "there are no accounts yet, and the first one resets this: repeat it after starling admin user create"
         )
     }
 

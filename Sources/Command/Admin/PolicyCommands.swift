@@ -26,7 +26,7 @@ struct PolicyPlace: ParsableArguments {
     var isDefault = false
 
     func validate() throws {
-        guard (space == nil) == isDefault else { throw ValidationError("name a space, or say --default") }
+        guard (space == nil) == isDefault else { throw ValidationError("name a space, or use --default") }
     }
 
     init() {}
@@ -53,7 +53,7 @@ struct PolicyShowCommand: AsyncParsableCommand {
 
     func run() async throws {
         let policy = try await connection.withClient(as: .admin) { try await $0.policy(of: place.space).policy }
-        guard let policy else { throw CLIError(.notFound, "there is no policy of \(place.words)") }
+        guard let policy else { throw CLIError(.notFound, "there is no policy for \(place.words)") }
         Terminal.line(JSONText.json(policy).text)
     }
 }
@@ -80,7 +80,7 @@ struct PolicySetCommand: AsyncParsableCommand {
 
     func validate() throws {
         guard words.count == wanted else {
-            throw ValidationError("name a space, or say --default, and then the policy: a JSON object, or --from FILE")
+            throw ValidationError("name a space, or use --default, and then the policy: a JSON object, or --from FILE")
         }
     }
 
@@ -90,7 +90,7 @@ struct PolicySetCommand: AsyncParsableCommand {
         try await connection.withClient(as: .admin) { client in
             _ = try await client.setPolicy(policy, of: place.space)
         }
-        Terminal.line("this is the policy of \(place.words) now")
+        Terminal.line("set the policy of \(place.words)")
     }
 
     private func read() throws(CLIError) -> Policy {
@@ -113,6 +113,6 @@ struct PolicyRemoveCommand: AsyncParsableCommand {
 
     func run() async throws {
         try await connection.withClient(as: .admin) { client in _ = try await client.setPolicy(nil, of: place.space) }
-        Terminal.line("there is no policy of \(place.words) now")
+        Terminal.line("removed the policy of \(place.words)")
     }
 }

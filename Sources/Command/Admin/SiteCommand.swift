@@ -11,25 +11,25 @@ struct SiteCommand: AsyncParsableCommand {
               starling admin site --rule 'Be kind.' --rule 'No advertising.'
               starling admin site --link-previews on
 
-            What you leave out stays as it is. An empty text removes what was there.
+            Omitted settings do not change. An empty text clears a setting.
             """)
 
-    @Option(help: ArgumentHelp("What the site is called, up to \(Site.nameLength) characters.", valueName: "text"))
+    @Option(help: ArgumentHelp("The site's name, up to \(Site.nameLength) characters.", valueName: "text"))
     var name: String?
-    @Option(help: ArgumentHelp("What it is, in a sentence.", valueName: "text"))
+    @Option(help: ArgumentHelp("A description in one sentence.", valueName: "text"))
     var description: String?
-    @Option(help: ArgumentHelp("More about it, in paragraphs.", valueName: "text"))
+    @Option(help: ArgumentHelp("A longer description, in paragraphs.", valueName: "text"))
     var about: String?
     @Option(
         help: ArgumentHelp(
             "A phone number, an e-mail address or a web address. People who are signed out can't write to an @name.",
             valueName: "text"))
     var contact: String?
-    @Option(help: ArgumentHelp("A rule; say it once for each. They replace all former rules.", valueName: "text"))
+    @Option(help: ArgumentHelp("A rule; may be repeated. These replace all previous rules.", valueName: "text"))
     var rule: [String] = []
     @Option(
         help: ArgumentHelp(
-            "on: posts show the title and a picture of linked pages, for which the servers ask the linked sites. Or off.",
+            "on or off: posts show the title and a picture of linked pages, which the servers fetch.",
             valueName: "choice"))
     var linkPreviews: LinkPreviews?
     @OptionGroup var connection: ConnectionOptions

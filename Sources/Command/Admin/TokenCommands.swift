@@ -8,7 +8,7 @@ struct TokenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "token", abstract: "Create, list and revoke access tokens.",
         discussion: """
-            Whoever presents a token acts as its user. The cluster stores only the token's digest.
+            A client that presents a token acts as its user. The cluster stores only the token's digest.
             """,
         subcommands: [TokenCreateCommand.self, TokenListCommand.self, TokenRevokeCommand.self])
 }
@@ -92,7 +92,7 @@ struct TokenRevokeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "revoke", abstract: "Revoke tokens.",
         discussion: """
-              starling admin token revoke 9f86d081           the token whose digest begins so
+              starling admin token revoke 9f86d081           the token whose digest has this prefix
               starling admin token revoke --user alice       all of hers
 
             Their waiting requests end at once. Exits with 3 if there is no such token.
@@ -107,7 +107,7 @@ struct TokenRevokeCommand: AsyncParsableCommand {
     func validate() throws {
         guard (digest == nil) != (user == nil) else { throw ValidationError("name a digest, or a --user") }
         if let digest, !(8...64).contains(digest.utf8.count) {
-            throw ValidationError("a digest has 64 digits, of which eight from its beginning will do")
+            throw ValidationError("give at least the first eight of the digest's 64 digits")
         }
     }
 
@@ -119,7 +119,7 @@ struct TokenRevokeCommand: AsyncParsableCommand {
             }
             guard !found.isEmpty else { throw CLIError(.notFound, "there is no such token") }
             guard digest == nil || found.count == 1 else {
-                throw CLIError(.wrongUsage, "\(found.count) digests begin like that: name more of it")
+                throw CLIError(.wrongUsage, "\(found.count) digests have this prefix: give more digits")
             }
             for record in found {
                 _ = try await client.removeToken(record.digest)

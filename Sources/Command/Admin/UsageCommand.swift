@@ -4,14 +4,14 @@ import TupleJSON
 
 struct UsageCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "usage", abstract: "Show who keeps how much: every server stores it.",
+        commandName: "usage", abstract: "Show how much storage each user takes on every server.",
         discussion: """
               starling admin usage
               starling admin usage --json
               starling admin usage --delete-tuples mallory
 
             Pictures are on the disks, and tuples in the memory of all servers. Admins delete pictures that nobody needs on the \
-            page /admin/storage, which also says how much room is left. The pictures of starling-server are in previews of links.
+            page /admin/storage, which also shows the free space. The pictures of starling-server are in previews of links.
             """)
 
     @OptionGroup var connection: ConnectionOptions

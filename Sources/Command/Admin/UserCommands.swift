@@ -205,7 +205,7 @@ struct TopicGrantCommand: AsyncParsableCommand {
 
 struct TopicRevokeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "revoke", abstract: "Take back what `grant` allowed.",
+        commandName: "revoke", abstract: "Revoke rights that `grant` gave.",
         discussion: "  starling admin topic revoke news --post bob")
 
     @OptionGroup var grants: TopicGrants
@@ -263,7 +263,7 @@ struct InviteCommand: AsyncParsableCommand {
     var people = 1
     @Option(help: ArgumentHelp("How long it is valid, 1 to \(Invitation.dayLimit).", valueName: "days"))
     var days = Invitation.usualDays
-    @Option(help: ArgumentHelp("For whom it is. Only admins see this.", valueName: "text"))
+    @Option(help: ArgumentHelp("A note about who it is for. Only admins see it.", valueName: "text"))
     var note = ""
     @OptionGroup var connection: ConnectionOptions
     @Flag(help: "Print JSON.")
@@ -316,7 +316,7 @@ struct AuditCommand: AsyncParsableCommand {
         abstract: "Show the activity log: sign-ins, and what admins and moderators did, newest first.",
         discussion: "  starling admin audit --limit 50 --json")
 
-    @Option(help: ArgumentHelp("The most entries, 1 to \(Limits.pageTuples).", valueName: "count"))
+    @Option(help: ArgumentHelp("The maximum number of entries, 1 to \(Limits.pageTuples).", valueName: "count"))
     var limit = 20
     @Option(help: ArgumentHelp("Only entries before this one.", valueName: "id"))
     var before: String?

@@ -22,7 +22,7 @@ struct UserListCommand: AsyncParsableCommand {
 
     func validate() throws {
         guard hours.map({ $0 > 0 && $0 <= 1_000_000 }) ?? true else {
-            throw ValidationError("--hours is a number above 0")
+            throw ValidationError("--hours must be a number above 0")
         }
     }
 
@@ -86,7 +86,7 @@ struct UserDeleteCommand: AsyncParsableCommand {
               starling admin user delete bob
               starling admin user delete --yes $(cat spam.txt)
 
-            Nobody gets the names again. The servers need up to a minute. This cannot be undone.
+            The names can never be used again. The servers need up to a minute. This cannot be undone.
             """)
 
     @Flag(help: "Do not ask for confirmation.")

@@ -80,7 +80,7 @@ struct BackupBucket: BackupPlace {
             let place = Self.piece(index.pieces, of: name)
             try await files.put(place, piece)
             guard let saved = try await files.get(place), SHA256.hash(saved) == SHA256.hash(piece) else {
-                throw CLIError(.failed, "\(place) in \(self) has other bytes than were written")
+                throw CLIError(.failed, "\(place) in \(self) differs from what was written")
             }
             index.pieces += 1
             index.byteCount += piece.count

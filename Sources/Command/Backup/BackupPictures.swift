@@ -50,7 +50,7 @@ struct BackupPictures {
         // Without a folder of pictures, there are none to delete either.
         guard !needed.isEmpty || FileManager.default.fileExists(atPath: folder.picturesPath) else { return }
         let lock = try await folder.lockPictures {
-            Terminal.complain("another backup saves pictures in \(folder.picturesPath): this one waits for it")
+            Terminal.complain("another backup saves pictures in \(folder.picturesPath): waiting for it")
         }
         defer { lock?.close() }
         let bar = ProgressBar("saving pictures", total: needed.count)
@@ -62,11 +62,11 @@ struct BackupPictures {
                 + (deleted == 0 ? "" : ", \(deleted) deleted that no backup there needs"))
         for (name, problem) in damaged.sorted(by: { $0.key < $1.key }) {
             Terminal.complain(
-                "the older backup \(name) cannot be read: delete it. Until then, pictures stay that no backup needs: \(problem)"
+                "the older backup \(name) cannot be read: delete it. Until then, unused pictures are not deleted: \(problem)"
             )
         }
         guard !saved.missing.isEmpty else { return }
-        Terminal.complain("no server that answers has \(Self.list(saved.missing)): posts show them no more")
+        Terminal.complain("no server that answers has \(Self.list(saved.missing)): posts can no longer show them")
     }
 
     // MARK: - Checking

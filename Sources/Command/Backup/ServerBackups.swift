@@ -174,7 +174,7 @@ final class ServerBackups: SiteBackups {
         }
         let later = try await location.latestState(of: former) ?? []
         if later.isEmpty {
-            log.warn("\(place) has no latest state: whoever was suspended or signed out after the backup is back")
+            log.warn("\(place) has no latest state: suspensions and sign-outs after the backup are undone")
         }
         let (cluster, own) = (server.cluster, server.plan.own.member(id: NodeID(.random(in: 1 ... .max))))
         try await blocking { () throws in

@@ -33,7 +33,9 @@ struct BenchCommand: AsyncParsableCommand {
     var operation: Operation
     @Option(help: ArgumentHelp("Sessions, each with one request outstanding.", valueName: "count"))
     var sessions = 64
-    @Option(help: ArgumentHelp("Requests in all. Default: 10,000, or as many as --seconds allow.", valueName: "count"))
+    @Option(
+        help: ArgumentHelp(
+            "The total number of requests. Default: 10,000, or as many as --seconds allow.", valueName: "count"))
     var requests: Int?
     @Option(help: ArgumentHelp("How long to measure; not for take and queue.", valueName: "seconds"))
     var seconds: Double?
@@ -58,14 +60,14 @@ struct BenchCommand: AsyncParsableCommand {
 
     func validate() throws {
         try checkRange("--sessions", sessions, in: 1...60_000)
-        if let requests, requests < 1 { throw ValidationError("--requests is at least 1, and not \(requests)") }
-        if let seconds, !(seconds > 0) { throw ValidationError("--seconds is above 0, and not \(seconds)") }
-        if requests != nil, seconds != nil { throw ValidationError("say --requests or --seconds, not both") }
+        if let requests, requests < 1 { throw ValidationError("--requests must be at least 1, not \(requests)") }
+        if let seconds, !(seconds > 0) { throw ValidationError("--seconds must be above 0, not \(seconds)") }
+        if requests != nil, seconds != nil { throw ValidationError("give --requests or --seconds, not both") }
         if operation == .take || operation == .queue, seconds != nil {
             throw ValidationError("a \(operation.rawValue) is measured by --requests, not --seconds")
         }
         if operation == .queue, sessions % 2 == 1 {
-            throw ValidationError("a queue has an even number of --sessions, and not \(sessions)")
+            throw ValidationError("a queue needs an even number of --sessions, not \(sessions)")
         }
         try checkRange("--size", size, in: 0...1_000_000)
         if numberFrom != nil, operation != .write { throw ValidationError("--number-from is for writes") }

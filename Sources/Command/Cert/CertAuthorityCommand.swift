@@ -24,7 +24,7 @@ struct CertAuthorityCommand: ParsableCommand {
     func validate() throws {
         try checkRange("--days", days, in: 1...36_500)
         guard !name.isEmpty, name.utf8.count <= 64 else {
-            throw ValidationError("--name is 1 to 64 bytes, and not \(name.utf8.count)")
+            throw ValidationError("--name must have 1 to 64 bytes, not \(name.utf8.count)")
         }
     }
 

@@ -197,7 +197,7 @@ struct Promotion {
     private func progress(_ member: MemberStatus?) -> String {
         guard let member else { return "no server answers" }
         guard member.isReachable else {
-            return "\(name) has not been heard yet: does it listen for peers at \(member.peerAddress)?"
+            return "\(name) has not responded yet: does it listen for peers at \(member.peerAddress)?"
         }
         return
             "\(name) catches up: it trails by \(member.trailsBy.map { Figures.grouped(Int(clamping: $0)) } ?? "?") entries"
@@ -207,6 +207,6 @@ struct Promotion {
         CLIError(
             .failed,
             "\(name) is a learner, and not yet a voter: \(progress(member)). It becomes one by itself when it has caught up."
-                + " To take it back: `starling cluster remove \(name)`")
+                + " To undo this: `starling cluster remove \(name)`")
     }
 }

@@ -13,7 +13,7 @@ struct ClusterInviteCommand: AsyncParsableCommand {
               sudo starling cluster invite d
 
             Paste the line on the new machine, where the package is installed. It lets in one server, which has this name, and \
-            is good for an hour (--hours). Until then keep it to yourself: whoever has it, and reaches the server that it \
+            is valid for an hour (--hours). Until then keep it secret: anyone who has it, and reaches the server that it \
             names, gets a copy of everything. It holds no key of the operator or of a server.
             """)
 
@@ -26,7 +26,7 @@ struct ClusterInviteCommand: AsyncParsableCommand {
     func validate() throws {
         try checkRange("--hours", hours, in: 1...168)
         guard PlannedServer.isValid(name: name) else {
-            throw ValidationError("a name is 1 to 63 of a-z, 0-9 and -, and not \"\(name)\"")
+            throw ValidationError("a name is 1 to 63 of a-z, 0-9 and -, not \"\(name)\"")
         }
     }
 

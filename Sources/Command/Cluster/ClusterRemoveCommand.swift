@@ -12,7 +12,7 @@ struct ClusterRemoveCommand: AsyncParsableCommand {
 
             A running server stops, and you can then delete its data directory. A leader hands over leadership first. \
             Several servers are removed in one step. The cluster refuses to remove its last voter, to keep fewer reachable \
-            voters than a majority, and, without --force, to remove a majority at once. Pictures reach new servers some \
+            voters than a majority, and, without --force, to remove a majority at once. Pictures reach new servers a few \
             minutes after the rest: the command first waits until most of the remaining voters have all of them.
             """)
 
@@ -77,7 +77,7 @@ private struct PictureWait {
                 guard ContinuousClock.now - begun < limit else {
                     throw CLIError(
                         .failed,
-                        "nothing was changed: \(sentence). Repeat the command later, or say --force and lose what no other server has."
+                        "nothing was changed: \(sentence). Repeat the command later, or use --force and lose the pictures that no other server has."
                     )
                 }
             }

@@ -33,7 +33,7 @@ struct ClusterRotateKeyCommand: AsyncParsableCommand {
         let path = UserDirectories.expanded(plan)
         let present = try ServerPlan.read(from: path)
         guard present.name == name else {
-            throw CLIError(.wrongUsage, "\(plan) is the plan of server \(present.name), and not of \(name)")
+            throw CLIError(.wrongUsage, "\(plan) is the plan of server \(present.name), not of \(name)")
         }
         let settings = try connection.settings()
         var address = try ClusterAddress(settings, as: .operator)
@@ -52,7 +52,7 @@ struct ClusterRotateKeyCommand: AsyncParsableCommand {
             guard key == member.publicKey else {
                 throw CLIError(
                     .failed,
-                    "the cluster knows \(name) by another key than \(plan) has: is it the file the server is started with?"
+                    "the cluster has a different key for \(name) than \(plan): is the server started with this file?"
                 )
             }
             try await begin(present, member, path, client)
@@ -75,7 +75,7 @@ struct ClusterRotateKeyCommand: AsyncParsableCommand {
             try new.write(to: draft)
         }
         let key = new.keys.publicKey
-        Terminal.line("\(name) gets the key \(key) beside its present one, \(member.publicKey)")
+        Terminal.line("\(name) gets the key \(key) in addition to its current one, \(member.publicKey)")
         if member.nextPublicKey != key.z85 {
             _ = try await ClusterChange(client: client).perform(.change([.setNextKey(member.id, key.bytes)])) {
                 status in

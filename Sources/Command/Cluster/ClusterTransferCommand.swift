@@ -26,7 +26,7 @@ struct ClusterTransferCommand: AsyncParsableCommand {
             }
             if let target, status.leader == target.name { return Terminal.line("\(target.name) leads already") }
             Terminal.line(
-                "leadership goes from \(status.leader ?? "nobody") to \(target?.name ?? "whoever has the most of the log")"
+                "leadership goes from \(status.leader ?? "nobody") to \(target?.name ?? "the voter with the longest log")"
             )
             let outcome = try await ClusterChange(client: client).perform(.transfer(to: target?.id)) { after in
                 target.map { after.leader == $0.name } ?? (after.leader != nil && after.leader != status.leader)

@@ -86,7 +86,7 @@ struct HistoryImport {
             if marked.contains(mark) {
                 summary.present += 1
             } else if let suspect = item.suspect, !isPresent {
-                summary.heldBack.add("line \(item.line): line \(suspect) may take it back")
+                summary.heldBack.add("line \(item.line): line \(suspect) may delete it")
             } else {
                 if chunk.count == Self.copiesAtOnce || chunkBytes + bytes > Self.bytesAtOnce { try await flush() }
                 chunk.append(Copy(tuple: item.tuple, mark: mark, isPresent: isPresent))

@@ -71,12 +71,12 @@ struct ImportCommand: AsyncParsableCommand {
         var parts: [String] = []
         if unusable > 0 { parts.append("\(Figures.count(unusable, "line")) could not be used") }
         if summary.heldBack.count > 0 {
-            parts.append("\(Figures.count(summary.heldBack.count, "tuple")) may have been taken back by them")
+            parts.append("\(Figures.count(summary.heldBack.count, "tuple")) may have been deleted by them")
         }
         if summary.refused.count > 0 {
             parts.append("\(Figures.count(summary.refused.count, "tuple")) could not be written")
         }
-        let advice = unusable > 0 ? ". Mend those lines, or remove what took nothing back, and import again" : ""
-        return "not all was imported: " + parts.joined(separator: ", ") + advice
+        let advice = unusable > 0 ? ". Fix those lines, or remove the ones that deleted nothing, and import again" : ""
+        return "the import is incomplete: " + parts.joined(separator: ", ") + advice
     }
 }

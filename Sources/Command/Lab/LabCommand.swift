@@ -19,13 +19,13 @@ struct LabCommand: ParsableCommand {
               starling lab divergence --json
             """)
 
-    @Argument(help: ArgumentHelp("Which failure. Without it, all are listed.", valueName: "name"))
+    @Argument(help: ArgumentHelp("The failure to show. Without it, all are listed.", valueName: "name"))
     var name: String?
     @Option(help: ArgumentHelp("Draw the diagrams into this file, as SVG.", valueName: "file"))
     var svg: String?
     @Flag(
         help:
-            "Print JSON: name, summary, setting, why, and of earlier and starling design, places, steps, ending, problems."
+            "Print JSON: name, summary, setting, why, and for both earlier and starling: design, places, steps, ending, problems."
     )
     var json = false
 
@@ -34,7 +34,7 @@ struct LabCommand: ParsableCommand {
         if let name, Scenario.named(name) == nil {
             throw ValidationError("there is no \"\(name)\" in the lab: the names are \(names)")
         }
-        if svg != nil, name == nil { throw ValidationError("--svg draws one failure: say which of \(names)") }
+        if svg != nil, name == nil { throw ValidationError("--svg draws one failure: name one of \(names)") }
     }
 
     func run() throws {

@@ -14,7 +14,7 @@ struct AccountCommand: AsyncParsableCommand {
 
 struct ExportAccountCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "export", abstract: "Download everything that you wrote and keep.",
+        commandName: "export", abstract: "Download everything that you wrote and saved.",
         discussion: """
               starling account export starling.zip
               starling account export > starling.json
@@ -74,7 +74,7 @@ struct ImportAccountCommand: AsyncParsableCommand {
     @OptionGroup var options: WebOptions
     @Option(
         help: ArgumentHelp(
-            "Who can read the posts at most: \(Visibility.allCases.map(\.rawValue).joined(separator: ", ")).",
+            "The widest visibility of the imported posts: \(Visibility.allCases.map(\.rawValue).joined(separator: ", ")).",
             valueName: "who"))
     var visibility: String?
     @Argument(help: "The archive, or one file of it.")

@@ -32,7 +32,7 @@ struct FollowCommand: AsyncParsableCommand {
             let account = try await client.ask("/api/v1/accounts/lookup", [("acct", whom)])
             answer = try await client.ask("/api/v1/accounts/\(account.member("id") ?? "")/\(verb)", [], .POST)
         }
-        Terminal.line(options.json ? answer.text : "you follow \(whom) \(undo ? "no more" : "now")")
+        Terminal.line(options.json ? answer.text : "you \(undo ? "no longer" : "now") follow \(whom)")
     }
 }
 
@@ -52,7 +52,7 @@ struct SearchCommand: AsyncParsableCommand {
     @OptionGroup var warnings: WarningOptions
     @Argument(help: "Words that a post must contain, and conditions.")
     var words: [String]
-    @Option(help: ArgumentHelp("The most results of each kind, 1 to 40.", valueName: "count"))
+    @Option(help: ArgumentHelp("The maximum number of results of each kind, 1 to 40.", valueName: "count"))
     var limit = 20
 
     func run() async throws {
@@ -60,7 +60,7 @@ struct SearchCommand: AsyncParsableCommand {
         let found = try await options.client().ask("/api/v2/search", [("q", query), ("limit", String(limit))])
         let parts = ["accounts", "hashtags", "statuses"].map { found[$0]?.elements ?? [] }
         if options.json { Terminal.line(found.text) } else { show(parts[0], parts[1], parts[2]) }
-        if parts.allSatisfy(\.isEmpty) { throw CLIError(.notFound, options.json ? "" : "nothing is found") }
+        if parts.allSatisfy(\.isEmpty) { throw CLIError(.notFound, options.json ? "" : "nothing was found") }
     }
 
     private func show(_ accounts: [JSON], _ topics: [JSON], _ posts: [JSON]) {
@@ -73,7 +73,7 @@ struct SearchCommand: AsyncParsableCommand {
 struct NotificationsCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "notifications",
-        abstract: "Show who mentioned, answered or followed you, or liked or boosted your posts.",
+        abstract: "Show who mentioned, replied to or followed you, or liked or boosted your posts.",
         discussion: """
               starling notifications
               starling notifications --clear
@@ -81,7 +81,7 @@ struct NotificationsCommand: AsyncParsableCommand {
 
     @OptionGroup var options: WebOptions
     @OptionGroup var warnings: WarningOptions
-    @Option(help: ArgumentHelp("The most notifications, 1 to 80.", valueName: "count"))
+    @Option(help: ArgumentHelp("The maximum number of notifications, 1 to 80.", valueName: "count"))
     var limit = 20
     @Flag(help: "Delete all notifications.")
     var clear = false
@@ -119,9 +119,9 @@ struct StreamCommand: AsyncParsableCommand {
             """)
 
     @OptionGroup var connection: ConnectionOptions
-    @Option(help: ArgumentHelp("Only of this topic.", valueName: "name"))
+    @Option(help: ArgumentHelp("Only posts with this topic.", valueName: "name"))
     var topic: String?
-    @Option(help: ArgumentHelp("Only by this user.", valueName: "name"))
+    @Option(help: ArgumentHelp("Only posts by this user.", valueName: "name"))
     var user: AccountName?
     @Flag(help: "Print JSON.")
     var json = false
@@ -129,7 +129,7 @@ struct StreamCommand: AsyncParsableCommand {
     private static let toleranceMilliseconds: UInt64 = 5_000
 
     func validate() throws {
-        guard topic == nil || user == nil else { throw ValidationError("name a topic or a user, and not both") }
+        guard topic == nil || user == nil else { throw ValidationError("name a topic or a user, not both") }
     }
 
     func run() async throws {

@@ -44,7 +44,7 @@ struct TopicCommand: AsyncParsableCommand {
 }
 
 struct TimelineOptions: ParsableArguments {
-    @Option(help: ArgumentHelp("The most posts, 1 to \(Limits.pageTuples).", valueName: "count"))
+    @Option(help: ArgumentHelp("The maximum number of posts, 1 to \(Limits.pageTuples).", valueName: "count"))
     var limit = 20
     @Option(help: ArgumentHelp("Only posts older than this one.", valueName: "id"))
     var before: String?

@@ -62,7 +62,7 @@ struct WebClient: Sendable {
             }
         } catch let error as CLIError {
             // Certificates are usually valid for names, and the cluster lists addresses.
-            let hint = client.isSecure ? "name the page with --web as its certificate does" : "name another with --web"
+            let hint = client.isSecure ? "use --web with the host name in its certificate" : "name another with --web"
             throw CLIError(error.exitCode, "\(error); \(hint)")
         }
         if sink != nil, response.status == 200 { return .null }

@@ -61,7 +61,7 @@ struct LogVerifyCommand: ParsableCommand {
         json ? Terminal.line(log.json(records: false).text) : log.segmentLines.forEach { Terminal.line($0) }
         if let repair = log.pendingRepair, !json { Terminal.line("repair by its peers is pending: \(repair)") }
         guard !log.isDamaged else { throw CLIError(.failed, json ? "" : "the log in \(directory) is damaged") }
-        if !json { Terminal.line("every batch of the log is sound, up to \(log.lastEntry)") }
+        if !json { Terminal.line("every batch of the log is intact, up to \(log.lastEntry)") }
     }
 }
 

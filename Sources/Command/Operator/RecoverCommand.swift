@@ -62,7 +62,7 @@ struct RecoverCommand: ParsableCommand {
         }
         if let earlier, earlier.cluster == survey.identity.cluster {
             throw CLIError(
-                .failed, "\(files.planPath) is a plan of the present cluster: name another directory with --out")
+                .failed, "\(files.planPath) is a plan of the current cluster: name another directory with --out")
         }
         for line in explanation(survey, own) { Terminal.line(line) }
         try confirm(own.name)
@@ -101,15 +101,15 @@ struct RecoverCommand: ParsableCommand {
             "What will happen: this server becomes the only voter of a new cluster, with all that it has. The other "
                 + "members can never come back into it with what they have; empty their directories and add them "
                 + "as new members.",
-            "What may be lost: everything that others acknowledged and that is behind index \(survey.lastIndex) here. "
-                + "What this server has and no majority had, so that nobody was told of it, comes into force.",
+            "What may be lost: everything that others acknowledged after this server's last index, \(survey.lastIndex). "
+                + "Entries that only a minority had, and that no client was told about, take effect.",
         ]
         if let damage = survey.damage {
-            lines.append("This server's own log was damaged, and what stood behind the damage is lost too: \(damage)")
+            lines.append("This server's own log was damaged, and the entries after the damage are lost too: \(damage)")
         }
         if let removal = survey.removal {
             lines.append(
-                "This server was \(removal): any that is still a member knows more. Choose it only if there is none."
+                "This server was \(removal): any remaining member has newer data. Choose it only if there is none."
             )
         }
         if plan == nil {

@@ -44,7 +44,7 @@ struct RecoveryPlanFiles {
         if access(operatorPath, F_OK) == 0 {
             let key = try OperatorKey.read(from: operatorPath)
             guard key.cluster != present else {
-                throw InputError(operatorPath, "is of the present cluster: name another directory with --out")
+                throw InputError(operatorPath, "belongs to the current cluster: name another directory with --out")
             }
             return key
         }

@@ -78,7 +78,7 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
                     Terminal.progress("begins anew: \(error.message)\n")
                 }
             }
-            Terminal.line("all up to log index \(index) is in \(target)")
+            Terminal.line("everything up to log index \(index) is in \(target)")
             try await BackupPictures(beside: target).save(from: client)
         }
         await tellAdmins(of: target)
@@ -114,7 +114,7 @@ struct SnapshotSaveCommand: AsyncParsableCommand {
                 let next = try await client.snapshotPiece(
                     SnapshotPieceRequest(index: piece.index, term: piece.term, offset: offset))
                 guard next.offset == offset, next.total == piece.total, !next.bytes.isEmpty else {
-                    throw Failure(.malformed, "the server sent another piece than the one that was asked for")
+                    throw Failure(.malformed, "the server sent the wrong piece of the snapshot")
                 }
                 piece = next
             }
@@ -148,7 +148,7 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
     var plan: String
     @Option(
         help: ArgumentHelp(
-            "A data directory that is left of the former cluster. Then admins see what the restore undid, such as suspensions.",
+            "A surviving data directory of the former cluster. Then admins see what the restore undid, such as suspensions.",
             valueName: "directory"))
     var former: String?
 

@@ -10,7 +10,7 @@ final class NamedCommand: Sendable {
     init(_ words: [String], environment: [String: String] = [:]) throws(CLIError) {
         let name = words.first ?? ""
         if let word = words.first(where: { $0.utf8.contains(0) }) {
-            throw CLIError(.wrongUsage, "no argument of a command can have a byte 0, as \"\(word.prefix(64))\" has")
+            throw CLIError(.wrongUsage, "a command's argument cannot contain a byte 0, but \"\(word.prefix(64))\" does")
         }
         let copies = words.map { strdup($0) }
         defer { for copy in copies { free(copy) } }

@@ -48,7 +48,7 @@ struct ServiceSandbox {
         let path = UserDirectories.real(directory)
         let places = writable.map { UserDirectories.real($0) }
         guard !places.contains(where: { path == $0 || path.hasPrefix($0 + "/") }) else { return nil }
-        return "\(unit) may not write to \(directory), but to \(writable.joined(separator: ", ")): use a folder there"
+        return "\(unit) may not write to \(directory), only to \(writable.joined(separator: ", ")): use a folder there"
     }
 
     /// The reason why the service cannot read a file, and what to do; nil if it can, or if only root could find out.

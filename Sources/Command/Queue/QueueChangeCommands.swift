@@ -16,19 +16,19 @@ struct QueueAddCommand: AsyncParsableCommand {
     @OptionGroup var queue: QueueName
     @Argument(help: "The job: any text.")
     var job: String
-    @Option(help: "Who comes first: high, normal or low.")
+    @Option(help: "The job's priority: high, normal or low.")
     var priority = JobPriority.normal
     @Option(help: ArgumentHelp("How long it waits before it can be taken.", valueName: "seconds"))
     var delay = 0.0
-    @Option(help: ArgumentHelp("After so many failures it is given up.", valueName: "count"))
+    @Option(help: ArgumentHelp("The job fails for good after this many attempts.", valueName: "count"))
     var attempts: Int?
-    @Option(help: ArgumentHelp("While a job with this key is there, no other is added.", valueName: "key"))
+    @Option(help: ArgumentHelp("While a job with this key exists, no other one is added.", valueName: "key"))
     var unique: String?
 
     func validate() throws {
         let limit = Double(Limits.leaseMilliseconds / 1_000)
-        guard (0...limit).contains(delay) else { throw ValidationError("--delay is 0 to \(Int(limit)) seconds") }
-        if let attempts, attempts < 1 { throw ValidationError("--attempts is 1 or more") }
+        guard (0...limit).contains(delay) else { throw ValidationError("--delay must be 0 to \(Int(limit)) seconds") }
+        if let attempts, attempts < 1 { throw ValidationError("--attempts must be 1 or more") }
     }
 
     func run() async throws {
@@ -44,7 +44,7 @@ extension JobPriority: ExpressibleByArgument {}
 
 struct QueueRetryCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "retry", abstract: "Add a job anew that was given up, or all of them.",
+        commandName: "retry", abstract: "Retry a failed job, or all of them.",
         discussion: """
               starling queue retry photos 116293881190580224
               starling queue retry photos --all
@@ -54,11 +54,11 @@ struct QueueRetryCommand: AsyncParsableCommand {
     @OptionGroup var queue: QueueName
     @Argument(help: "The job's id, as starling queue show prints it.")
     var id: UInt64?
-    @Flag(help: "All that were given up until now.")
+    @Flag(help: "Retry all failed jobs.")
     var all = false
 
     func validate() throws {
-        guard all != (id != nil) else { throw ValidationError("name a job's id, or say --all") }
+        guard all != (id != nil) else { throw ValidationError("name a job's id, or use --all") }
     }
 
     func run() async throws {
@@ -73,9 +73,9 @@ struct QueueRetryCommand: AsyncParsableCommand {
             case .added(let new): return "it waits again as \(new)"
             case .keyIsTaken:
                 throw CLIError(
-                    .failed, "another job with the same unique key waits or is worked on: try again when it is done")
+                    .failed, "another job with the same unique key is waiting or running: try again when it is done")
             case .isGone:
-                throw CLIError(.notFound, "no job \(id) was given up: starling queue show \(queue.name) lists them")
+                throw CLIError(.notFound, "there is no failed job \(id): starling queue show \(queue.name) lists them")
             }
         }
         Terminal.line(told)
@@ -84,7 +84,7 @@ struct QueueRetryCommand: AsyncParsableCommand {
 
 struct QueueDeleteCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "delete", abstract: "Delete a job that waits, comes later or was given up.",
+        commandName: "delete", abstract: "Delete a waiting, delayed or failed job.",
         discussion: "  starling queue delete photos 116293881190580224")
 
     @OptionGroup var connection: ConnectionOptions
@@ -98,7 +98,7 @@ struct QueueDeleteCommand: AsyncParsableCommand {
         }
         guard isDeleted else {
             throw CLIError(
-                .notFound, "there is no job \(id), or somebody works on it: starling queue show \(queue.name)")
+                .notFound, "there is no job \(id), or it is running: starling queue show \(queue.name)")
         }
         Terminal.line("the job \(id) is deleted")
     }
@@ -106,8 +106,8 @@ struct QueueDeleteCommand: AsyncParsableCommand {
 
 struct QueuePauseCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "pause", abstract: "Let workers take nothing more. They finish what they are at.",
-        discussion: "  starling queue pause photos\n\nWorkers of releases before 0.2 go on.")
+        commandName: "pause", abstract: "Stop workers from taking jobs. They finish their running jobs.",
+        discussion: "  starling queue pause photos\n\nWorkers of releases before 0.2 ignore the pause.")
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var queue: QueueName
@@ -120,7 +120,7 @@ struct QueuePauseCommand: AsyncParsableCommand {
 
 struct QueueResumeCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "resume", abstract: "Let workers go on after a pause.",
+        commandName: "resume", abstract: "Let workers take jobs again after a pause.",
         discussion: "  starling queue resume photos")
 
     @OptionGroup var connection: ConnectionOptions

@@ -2,12 +2,12 @@ import ArgumentParser
 
 struct QueueCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "queue", abstract: "See how queues stand, and retry, delete and pause jobs.",
+        commandName: "queue", abstract: "Inspect and pause queues, and add, retry and delete jobs.",
         discussion: """
               starling queue list                       all queues
-              starling queue show photos                its jobs: running, waiting, coming later, given up with the cause
+              starling queue show photos                its running, waiting, delayed and failed jobs
               starling queue add photos cat.png --delay 60
-              starling queue retry photos --all         what was given up
+              starling queue retry photos --all         all failed jobs
               starling queue delete photos 116293881190580224
               starling queue pause photos               workers take nothing until: starling queue resume photos
 
@@ -22,6 +22,6 @@ struct QueueCommand: ParsableCommand {
 
 /// The argument that names a queue.
 struct QueueName: ParsableArguments {
-    @Argument(help: "The queue's name, as programs say it: client.queue(\"NAME\").")
+    @Argument(help: "The queue's name, as in client.queue(\"NAME\").")
     var name: String
 }

@@ -5,7 +5,8 @@ import TupleJSON
 
 struct QueueListCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "list", abstract: "List all queues, with how many jobs wait, run, come later and were given up.",
+        commandName: "list",
+        abstract: "List all queues, with their numbers of waiting, running, delayed and failed jobs.",
         discussion: """
               starling queue list
               starling queue list --json
@@ -28,7 +29,7 @@ struct QueueListCommand: AsyncParsableCommand {
         if json { return Terminal.json(["queues": .array(queues.map(\.json))]) }
         guard !queues.isEmpty else { return Terminal.complain("there are no queues yet: starling queue add NAME JOB") }
         var table = Table(
-            ("QUEUE", .left), ("WAITING", .right), ("RUNNING", .right), ("LATER", .right), ("GIVEN UP", .right),
+            ("QUEUE", .left), ("WAITING", .right), ("RUNNING", .right), ("DELAYED", .right), ("FAILED", .right),
             ("", .left))
         for queue in queues {
             table.add(

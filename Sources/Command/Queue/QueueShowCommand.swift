@@ -5,7 +5,7 @@ import TupleJSON
 
 struct QueueShowCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "show", abstract: "Show a queue's jobs, with the cause of those that were given up.",
+        commandName: "show", abstract: "Show a queue's jobs, with the errors of the failed ones.",
         discussion: """
               starling queue show photos
               starling queue show photos --limit 100 --json
@@ -19,7 +19,7 @@ struct QueueShowCommand: AsyncParsableCommand {
     var json = false
 
     func validate() throws {
-        guard (1...1_000).contains(limit) else { throw ValidationError("--limit is 1 to 1000") }
+        guard (1...1_000).contains(limit) else { throw ValidationError("--limit must be 1 to 1000") }
     }
 
     func run() async throws {
@@ -45,7 +45,7 @@ struct QueueShowCommand: AsyncParsableCommand {
         var table = Table(("ID", .left), ("STATE", .left), ("JOB", .left))
         for job in jobs { table.add(job.id.description, job.state, String(job.text.prefix(60))) }
         for job in failed {
-            table.add(job.id.description, "given up: \(job.error.prefix(60))", String(job.text.prefix(60)))
+            table.add(job.id.description, "failed: \(job.error.prefix(60))", String(job.text.prefix(60)))
         }
         for schedule in schedules {
             table.add(schedule.name, "\(schedule.cron) (\(schedule.zone))", String(schedule.text.prefix(60)))

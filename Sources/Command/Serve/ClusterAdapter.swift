@@ -53,7 +53,7 @@ struct ClusterAdapter: ClusterView {
                     $0.id == id && $0.publicKey == action.publicKey
                 })?.member
             else {
-                return .refused("this server asks to join no more")
+                return .refused("this server no longer asks to join")
             }
             (joiner.role, joiner.promoteWhenCaughtUp) = (.learner, true)
             request = .change([.add(joiner)])
@@ -115,7 +115,7 @@ struct ClusterAdapter: ClusterView {
             HealthCheck(
                 name: "may-vote", isOK: status.mayVote,
                 detail: status.mayVote
-                    ? "" : "its log lost what it may have promised; it is being repaired by the leader"),
+                    ? "" : "its log lost entries that it may have acknowledged; it is being repaired by the leader"),
             HealthCheck(
                 name: "caught-up", isOK: behind <= caughtUpWithin,
                 detail: behind <= caughtUpWithin ? "" : "\(behind) entries behind the leader's commit \(leaderCommit)"),

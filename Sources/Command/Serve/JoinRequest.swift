@@ -56,7 +56,7 @@ struct JoinRequest {
                 return await group.reduce(into: [String]()) { if let text = $1 { $0.append(text) } }
             }
             for refusal in refusals where told.insert(refusal).inserted {
-                log.warn("this server cannot be added so: \(refusal)")
+                log.warn("this server cannot be added: \(refusal)")
             }
             // Servers remember a request for ten seconds, so some may be lost.
             try? await Task.sleep(for: .seconds(1))

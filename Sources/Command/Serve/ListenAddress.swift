@@ -28,7 +28,7 @@ struct ListenAddress: CustomStringConvertible {
             throw CLIError(
                 .wrongUsage,
                 """
-                \(name): \(text) can be reached from other machines. Until there are accounts, whoever connects can read \
+                \(name): \(text) can be reached from other machines. Until there are accounts, anyone who connects can read \
                 and write everything: add --open (in a settings file `open: yes`) if that is right in your network, or \
                 use 127.0.0.1:\(endpoint.port).
                 """)

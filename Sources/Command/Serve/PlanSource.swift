@@ -20,7 +20,7 @@ enum PlanSource {
         guard plan.name == name else {
             throw CLIError(
                 .wrongUsage,
-                "the plan file \(path) is for server \(plan.name), and not for \(name): each server needs its own")
+                "the plan file \(path) is for server \(plan.name), not for \(name): each server needs its own")
         }
         return plan
     }

@@ -23,7 +23,7 @@ struct ServeCommand: AsyncParsableCommand {
               starling serve --data d --name d --join 127.0.0.1:7460 --client-file plan/client.json \\
                 --peer 127.0.0.1:7443 --client 127.0.0.1:7463 --http 127.0.0.1:7483
 
-            Add --open if clients or browsers on other machines shall connect.
+            Add --open if clients or browsers on other machines must be able to connect.
 
             The server listens at the addresses of its plan, unless flags name others. The first start of a cluster waits \
             until all its servers are running. Ctrl-C or SIGTERM stops the server cleanly, a second one at once; after \
@@ -52,7 +52,7 @@ struct ServeCommand: AsyncParsableCommand {
     var httpRedirect: String?
     @Flag(
         help: """
-            Let clients and browsers on other machines connect. Until the first account exists, whoever reaches the two \
+            Let clients and browsers on other machines connect. Until the first account exists, anyone who reaches the two \
             ports can read and write everything. (STARLING_OPEN=yes)
             """)
     var open = false

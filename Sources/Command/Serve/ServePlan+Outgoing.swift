@@ -18,7 +18,7 @@ extension ServePlan {
             guard let host = OutgoingHost(text) else {
                 throw CLIError(
                     .wrongUsage,
-                    "\(settings.origin(of: .outgoingHost)): \"\(text)\" is no name of a host and its address, such as push.example=10.0.0.5:443"
+                    "\(settings.origin(of: .outgoingHost)): \"\(text)\" is not a host name with its address, such as push.example=10.0.0.5:443"
                 )
             }
             hosts.append(host)
@@ -59,7 +59,7 @@ extension ServePlan {
         guard let url = OutgoingURL(text), !url.target.contains("?") else {
             throw CLIError(
                 .wrongUsage,
-                "\(settings.origin(of: setting)): \"\(text)\" is no address of a bucket, such as https://s3.example/bucket"
+                "\(settings.origin(of: setting)): \"\(text)\" is not the address of a bucket, such as https://s3.example/bucket"
             )
         }
         return url
@@ -104,7 +104,7 @@ extension ServePlan {
         guard let value = settings[setting] else {
             throw CLIError(
                 .wrongUsage,
-                "\(settings.origin(of: store)): the object store wants a key: write ID:SECRET into a file and name it by --\(Setting.objectStoreKeyFile.key), or set \(Setting.objectStoreKey.environmentName)"
+                "\(settings.origin(of: store)): the object store needs a key: write ID:SECRET into a file and name it by --\(Setting.objectStoreKeyFile.key), or set \(Setting.objectStoreKey.environmentName)"
             )
         }
         let text = isInFile ? try Self.text(of: setting, .token, settings) : value

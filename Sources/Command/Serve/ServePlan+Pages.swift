@@ -51,7 +51,7 @@ extension ServePlan {
         guard let address = PublicAddress(text) else {
             throw CLIError(
                 .wrongUsage,
-                "\(settings.origin(of: .publicAddress)): \"\(text)\" is no address of pages, such as https://starling.example: without a path, and letters as browsers send them"
+                "\(settings.origin(of: .publicAddress)): \"\(text)\" is not a site address such as https://starling.example: it must have no path, and international names in Punycode"
             )
         }
         return address
@@ -75,7 +75,7 @@ extension ServePlan {
         guard try publicAddress(settings)?.isSecure == true else {
             throw CLIError(
                 .wrongUsage,
-                "\(name) leads people to the public address, which has to begin with https://: set public-address, too")
+                "\(name) redirects to the public address, which has to begin with https://: set public-address, too")
         }
         return try ListenAddress(text, name, isOpen: settings.flag(.open))
     }

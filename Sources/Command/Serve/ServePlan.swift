@@ -77,7 +77,8 @@ struct ServePlan {
         let text = settings[.transport] ?? ""
         guard let name = TransportName(rawValue: text) else {
             throw CLIError(
-                .wrongUsage, "\(settings.origin(of: .transport)): the transport is zeromq or http, and not \"\(text)\"")
+                .wrongUsage, "\(settings.origin(of: .transport)): the transport must be zeromq or http, not \"\(text)\""
+            )
         }
         return name
     }
@@ -144,7 +145,7 @@ struct ServePlan {
         }
         guard status.id == cluster else {
             throw CLIError(
-                .wrongUsage, "the member file \(path) is of cluster \(status.id), and not of \(cluster)")
+                .wrongUsage, "the member file \(path) belongs to cluster \(status.id), not to \(cluster)")
         }
         return status.members.map(\.member)
     }

@@ -48,7 +48,7 @@ struct ServerLog: Sendable {
     private static func failure(_ setting: Setting, _ settings: Settings, _ allowed: [String]) -> CLIError {
         CLIError(
             .wrongUsage,
-            "\(settings.origin(of: setting)) is one of \(allowed.joined(separator: ", ")), and not \"\(settings[setting] ?? "")\""
+            "\(settings.origin(of: setting)) must be one of \(allowed.joined(separator: ", ")), not \"\(settings[setting] ?? "")\""
         )
     }
 

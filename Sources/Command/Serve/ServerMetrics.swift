@@ -18,7 +18,7 @@ enum ServerMetrics {
             .gauge("starling_server_has_leader", "1 if this server knows of a leader.", status.leader == nil ? 0 : 1),
             .gauge("starling_server_is_leader", "1 if this server leads.", status.isLeader ? 1 : 0),
             .counter(
-                "starling_server_leader_changes_seen_total", "Leaders that this server has seen come.",
+                "starling_server_leader_changes_seen_total", "Leader changes that this server has seen.",
                 Double(status.leaderChanges)),
             .gauge("starling_raft_term", "The term this server is in.", number(status.term.rawValue)),
             .counter(
@@ -70,16 +70,16 @@ enum ServerMetrics {
                 "starling_server_feature_level", "The feature level that all members are known to support.",
                 Double(status.featureLevel)),
             .gauge(
-                "starling_server_election_timeout_seconds", "The least election timeout in use.",
+                "starling_server_election_timeout_seconds", "The minimum election timeout in use.",
                 Double(status.electionTimeoutMilliseconds) / 1_000),
             .counter(
                 "starling_server_leader_transfers_total", "Transfers of leadership that this server began.",
                 number(status.transfers)),
             .counter(
-                "starling_server_leader_transfers_failed_total", "Those of them that did not come about.",
+                "starling_server_leader_transfers_failed_total", "Transfers of leadership that failed.",
                 number(status.transfersFailed)),
             .counter(
-                "starling_peer_refused_messages_total", "Messages of members that were not used, for what they said.",
+                "starling_peer_refused_messages_total", "Messages from members that were refused as invalid.",
                 number(status.refusedMessages)),
             MetricFamily(
                 name: "starling_peer_dropped_frames_total", help: "Frames dropped by the peer listener, by reason.",
@@ -138,16 +138,16 @@ enum ServerMetrics {
                 })
         }
         return [
-            family("starling_peer_round_trip_seconds", "Smoothed time to a peer and back.") {
+            family("starling_peer_round_trip_seconds", "Smoothed round-trip time to a peer.") {
                 $0.roundTripMilliseconds.map { $0 / 1_000 }
             },
             family(
                 "starling_peer_match_index",
-                "Where a peer's log is known to agree with the leader's; on the leader only."
+                "The highest log index known to match the leader's, by peer; on the leader only."
             ) {
                 $0.matchIndex.map { number($0.rawValue) }
             },
-            family("starling_peer_silent_seconds", "Since a peer's last message.") {
+            family("starling_peer_silent_seconds", "Time since a peer's last message.") {
                 $0.silentMilliseconds.map { Double($0) / 1_000 }
             },
             MetricFamily(
@@ -171,7 +171,7 @@ enum ServerMetrics {
                 Double(status.memoryUse)),
             .gauge(
                 "starling_memory_limit_bytes",
-                "How much they may take, by the smallest server; 0 before that is known.",
+                "The memory limit for tuples, set by the smallest server; 0 until it is known.",
                 number(status.memoryLimit)),
             .gauge("starling_waiters", "Takes that wait for a tuple.", Double(status.cluster.waiters)),
             .gauge("starling_watches", "Reads that wait for a tuple at this server.", Double(status.watches)),
@@ -184,12 +184,12 @@ enum ServerMetrics {
     private static func blobs(_ status: ServerStatus) -> [MetricFamily] {
         [
             .gauge("starling_blobs", "Files of pictures on this server's disk.", Double(status.blobs.stored)),
-            .gauge("starling_blob_bytes", "Bytes of these files.", number(status.blobBytes)),
+            .gauge("starling_blob_bytes", "Bytes of picture files on this server's disk.", number(status.blobBytes)),
             .gauge(
-                "starling_blob_room_bytes", "Bytes more of them for which the fullest server has room.",
+                "starling_blob_room_bytes", "Free bytes for pictures on the fullest server.",
                 number(status.blobs.rooms.values.min() ?? 0)),
             .gauge(
-                "starling_blobs_missing", "Files that are needed here and are not here yet.",
+                "starling_blobs_missing", "Picture files that this server still has to fetch.",
                 Double(status.blobs.missing)),
             .counter(
                 "starling_blobs_fetched_total", "Files that came from other servers.", number(status.blobs.fetched)),
@@ -203,7 +203,7 @@ enum ServerMetrics {
                 condition.problem == nil ? 1 : 0),
             .gauge(
                 "starling_object_store_other_clusters",
-                "Other clusters that use the same folder of it. Unused pictures stay there meanwhile.",
+                "Other clusters that use the same folder of the object store. While there are any, unused pictures are not deleted.",
                 Double(condition.otherMarks.count)),
         ]
     }
@@ -216,7 +216,7 @@ enum ServerMetrics {
                 "starling_client_malformed_frames_total", "Frames of clients and peers that could not be read.",
                 number(status.malformedFrames)),
             .counter(
-                "starling_client_dropped_replies_total", "Replies that a client did not take.",
+                "starling_client_dropped_replies_total", "Replies dropped because a client did not read them.",
                 number(status.droppedReplies)),
             MetricFamily(
                 name: "starling_server_info", help: "Which server this is.", kind: .gauge,

@@ -74,7 +74,7 @@ struct ServerProcess {
             await blocking { server.stop() }
             throw CLIError(
                 .unavailable,
-                "server \(own.name) is no member yet, and knows no cluster that could add it: start it again with --join when the cluster answers"
+                "server \(own.name) is not a member yet, and knows no cluster that could add it: start it again with --join when the cluster answers"
             )
         }
         let signals = StopSignals()

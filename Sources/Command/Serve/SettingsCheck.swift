@@ -54,7 +54,7 @@ struct SettingsCheck {
         let name = try settings.required(.name)
         guard PlannedServer.isValid(name: name) else {
             throw CLIError(
-                .wrongUsage, "\(settings.origin(of: .name)): a name is 1 to 63 of a-z, 0-9 and -, and not \"\(name)\"")
+                .wrongUsage, "\(settings.origin(of: .name)): a name is 1 to 63 of a-z, 0-9 and -, not \"\(name)\"")
         }
     }
 

@@ -112,7 +112,7 @@ struct ClusterAddress {
                 """
                 the public key of server \(endpoint) is not \
                 known\(file == nil ? "" : ": \(settings[.clientFile] ?? "the client file") does not list it"). \
-                Name the cluster's client file with --client-file, or say --no-curve if its servers run unencrypted.
+                Name the cluster's client file with --client-file, or use --no-curve if its servers run unencrypted.
                 """)
         }
         switch role {
@@ -187,7 +187,7 @@ struct ClusterAddress {
             let key = try OperatorKey.read(from: path)
             guard cluster == 0 || key.cluster.rawValue == cluster else {
                 throw InputError(
-                    path, "is of cluster \(key.cluster), and the client file is of cluster \(ClusterID(cluster))")
+                    path, "is of cluster \(key.cluster), but the client file is of cluster \(ClusterID(cluster))")
             }
             return key.keys
         } catch {

@@ -68,7 +68,7 @@ struct SavedContext: Codable {
             context.path = path
         } catch {
             throw CLIError(
-                .wrongUsage, "the saved context \(path) cannot be read. Remove it; `starling demo` writes it anew.")
+                .wrongUsage, "the saved context \(path) cannot be read. Remove it; `starling demo` writes it again.")
         }
         return ClientFile.isOver(demo: context.pid) ? ofMachine(places) : context
     }

@@ -115,9 +115,9 @@ enum Setting: String, CaseIterable {
                 "file", isOfServer: false)
         case .token:
             Record(
-                "The token that says who you are, as `starling admin token create` prints it.", "token", isSecret: true,
+                "Your access token, as `starling admin token create` prints it.", "token", isSecret: true,
                 isOfServer: false)
-        case .tokenFile: Record("A file that contains only the token that says who you are.", "file", isOfServer: false)
+        case .tokenFile: Record("A file that contains only your access token.", "file", isOfServer: false)
         case .requestTimeout:
             Record(
                 "How long a request is tried, at one server after another, in seconds.", "seconds", standard: "10",
@@ -141,8 +141,8 @@ enum Setting: String, CaseIterable {
         case .http: Record("Where to listen for HTTP.", "host:port")
         case .httpRedirect:
             Record(
-                "Where browsers that come without encryption are led to the public address, and certificate authorities get "
-                    + "what they ask for, such as *:80.", "host:port")
+                "Where to listen for plain HTTP, to redirect browsers to the public address and to answer the challenges of "
+                    + "certificate authorities, such as *:80.", "host:port")
         case .transport:
             Record(
                 "How servers talk to each other, the same on all of them: zeromq, or http with certificates.", "name",
@@ -174,14 +174,14 @@ enum Setting: String, CaseIterable {
             Record(
                 "Instead of a certificate: the authority from which the servers get one for the public address, and renew it, by "
                     + "ACME, such as https://acme-v02.api.letsencrypt.org/directory. You agree to its terms.", "url")
-        case .acmeEmail: Record("Where that authority may write about problems.", "address")
+        case .acmeEmail: Record("The e-mail address for that authority's notices.", "address")
         case .publicAddress:
             Record(
                 "The address at which people reach the pages, such as https://starling.example; links, feeds and cookies "
                     + "use it.", "address")
         case .trustedProxies:
             Record(
-                "Addresses and networks of proxies to trust about who asks and by what scheme, such as "
+                "Addresses and networks of proxies to trust about the client's address and scheme, such as "
                     + "127.0.0.1,10.0.0.0/8.", "address,…", isList: true)
         case .requestLimits:
             Record(
@@ -189,12 +189,12 @@ enum Setting: String, CaseIterable {
                 standard: "yes")
         case .outgoingHost:
             Record(
-                "Where requests to a host go that is in a network of your own: such as push.example=10.0.0.5, or "
-                    + "push.example=http://10.0.0.5:8080 without encryption. The server sends others only to the public Internet.",
+                "The addresses of hosts in your private network that the server may contact, such as push.example=10.0.0.5, or "
+                    + "push.example=http://10.0.0.5:8080 without encryption. All other requests go only to the public Internet.",
                 "host=address,…", isList: true)
         case .objectStore:
             Record(
-                "A bucket with the interface of Amazon S3 that keeps the pictures, the same on all servers, such as "
+                "An S3-compatible bucket for the pictures, the same on all servers, such as "
                     + "https://s3.example/bucket. Default: the servers' own disks.", "url")
         case .objectStoreRegion: Record("The region of the object store.", "name", standard: "us-east-1")
         case .objectStoreKey:
@@ -211,7 +211,7 @@ enum Setting: String, CaseIterable {
                     + "object store.", "url")
         case .memoryMebibytes:
             Record(
-                "How much memory the server may use, in MiB: half of it is for tuples, on all servers as much as on the smallest. "
+                "How much memory the server may use, in MiB: half of it is for tuples. The smallest server sets the limit for all. "
                     + "Default: what the machine or container has, shared by the servers that are started together.",
                 "count")
         case .snapshotEntries:
@@ -223,7 +223,7 @@ enum Setting: String, CaseIterable {
                 "Log entries kept after a snapshot, for servers that are a little behind.", "count", standard: "10000")
         case .trailingMebibytes:
             Record(
-                "The most MiB of log entries kept after a snapshot; they are in memory, and a restart reads them.",
+                "The maximum MiB of log entries kept after a snapshot; they are in memory, and a restart reads them.",
                 "count", standard: "32")
         case .segmentMebibytes:
             Record(

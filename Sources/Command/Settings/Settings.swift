@@ -142,7 +142,7 @@ struct Settings {
         switch self[setting]?.lowercased() {
         case "yes", "true", "on", "1": return true
         case "no", "false", "off", "0": return false
-        case let other: throw CLIError(.wrongUsage, "\(origin(of: setting)) is yes or no, and not \"\(other ?? "")\"")
+        case let other: throw CLIError(.wrongUsage, "\(origin(of: setting)) must be yes or no, not \"\(other ?? "")\"")
         }
     }
 
@@ -151,7 +151,7 @@ struct Settings {
         let text = self[setting] ?? ""
         guard let count = Int(text), (1...most).contains(count) else {
             throw CLIError(
-                .wrongUsage, "\(origin(of: setting)) is a whole number from 1 to \(most), and not \"\(text)\"")
+                .wrongUsage, "\(origin(of: setting)) must be a whole number from 1 to \(most), not \"\(text)\"")
         }
         return count
     }
@@ -162,7 +162,7 @@ struct Settings {
         guard let seconds = Double(text), seconds > 0, seconds <= 86_400 else {
             throw CLIError(
                 .wrongUsage,
-                "\(origin(of: setting)) is a number of seconds above 0 and up to 86400, and not \"\(text)\"")
+                "\(origin(of: setting)) must be a number of seconds above 0 and up to 86400, not \"\(text)\"")
         }
         return UInt64((seconds * 1_000).rounded(.up))
     }

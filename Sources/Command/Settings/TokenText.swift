@@ -7,15 +7,15 @@ enum TokenText {
     static func problem(_ text: String) -> String? {
         if text.isEmpty { return "there is no token in it; `starling admin token create` prints one" }
         if text.split(whereSeparator: \.isNewline).contains(where: { $0.hasPrefix("#") }) {
-            return "there is a comment in it, where the token has to stand alone"
+            return "it contains a comment, but must contain only the token"
         }
         let words = text.split(whereSeparator: \.isWhitespace)
         if words[0].lowercased() == "bearer" || words[0].lowercased() == "authorization:" {
-            return "the token has to stand alone, without \"\(words[0])\", which only HTTP has in front of it"
+            return "give only the token, without the HTTP prefix \"\(words[0])\""
         }
         guard words.count == 1, text.utf8.count <= FrameLimits.tokenBytes else {
             let found = words.count > 1 ? "\(words.count) words" : "\(text.utf8.count) bytes"
-            return "a token has 1 to \(FrameLimits.tokenBytes) bytes and no white space, and here are \(found)"
+            return "a token has 1 to \(FrameLimits.tokenBytes) bytes and no white space, but this has \(found)"
         }
         return nil
     }

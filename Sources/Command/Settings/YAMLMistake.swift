@@ -27,8 +27,8 @@ enum YAMLMistake {
 
     private static func explain(repeated key: String, in lines: [Substring], from first: Int) -> (Int?, String) {
         let places = lines.indices.filter { $0 + 1 >= first && parts(of: lines[$0]).key == key[...] }.map { $0 + 1 }
-        guard places.count > 1 else { return (first, "\(key) is there twice") }
-        return (places[1], "\(key) is there twice, first in line \(places[0])")
+        guard places.count > 1 else { return (first, "\(key) appears twice") }
+        return (places[1], "\(key) appears twice, first in line \(places[0])")
     }
 
     /// One of the usual mistakes in a line; nil if there is none.
@@ -41,7 +41,7 @@ enum YAMLMistake {
         guard rest.first == ":" else { return "expected a name, a colon and a value, as in `log-level: info`" }
         let value = rest.dropFirst()
         guard let gap = value.first else { return nil }
-        guard gap.isWhitespace else { return "a space is missing behind `\(key):`" }
+        guard gap.isWhitespace else { return "a space is missing after `\(key):`" }
         let text = value.drop(while: \.isWhitespace)
         // In YAML, these characters begin something else than text, and so does the bracket of an IPv6 address.
         guard let first = text.first, "*&!%@`".contains(first) || first == "[" && text.contains("]:") else {

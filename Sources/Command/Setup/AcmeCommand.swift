@@ -32,14 +32,14 @@ struct AcmeCommand: ParsableCommand {
     /// The file in which the named server finds the answer to the authority's challenge.
     static func file(of server: String) throws(CLIError) -> String {
         let token = try variable("CERTBOT_TOKEN")
-        guard SiteService.isChallenge(token) else { throw CLIError(.wrongUsage, "CERTBOT_TOKEN is no token") }
+        guard SiteService.isChallenge(token) else { throw CLIError(.wrongUsage, "CERTBOT_TOKEN is not a valid token") }
         return SiteService.challengeDirectory(inData: SetupPlan.Places().data(of: server)) + "/" + token
     }
 }
 
 struct AcmeAnswerCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "answer", abstract: "Have all servers answer the authority's question.",
+        commandName: "answer", abstract: "Have all servers answer the authority's challenge.",
         discussion: "  certbot certonly --manual --manual-auth-hook 'starling acme answer a' …")
 
     @Argument(help: "The server of this machine.")
@@ -50,7 +50,8 @@ struct AcmeAnswerCommand: AsyncParsableCommand {
         let answer = try AcmeCommand.variable("CERTBOT_VALIDATION")
         let settings = try ConfigFile(path: SetupPlan.Places().settings(of: name)).values
         guard let port = (settings[.httpRedirect] ?? settings[.http]).flatMap({ Endpoint($0) }) else {
-            throw CLIError(.wrongUsage, "the settings of server \(name) say no http-redirect, where it would answer")
+            throw CLIError(
+                .wrongUsage, "server \(name) has no http-redirect setting, so it cannot answer the challenge")
         }
         try FileManager.default.createDirectory(
             atPath: UserDirectories.parent(file), withIntermediateDirectories: true,
@@ -68,13 +69,14 @@ struct AcmeAnswerCommand: AsyncParsableCommand {
             try await Task.sleep(for: .milliseconds(200))
         }
         throw CLIError(
-            .unavailable, "server \(name) does not answer at \(own): does it run, and has the cluster a leader?")
+            .unavailable, "server \(name) does not answer at \(own): is it running, and does the cluster have a leader?"
+        )
     }
 }
 
 struct AcmeForgetCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "forget", abstract: "Delete the answer to the authority's question.",
+        commandName: "forget", abstract: "Delete the answer to the authority's challenge.",
         discussion: "  certbot certonly --manual --manual-cleanup-hook 'starling acme forget a' …")
 
     @Argument(help: "The server of this machine.")

@@ -18,7 +18,7 @@ struct JoinTarget {
         guard let (invitation, address) = Invitation.read(text) else {
             throw CLIError(
                 .wrongUsage,
-                "--join: this is not a whole invitation: paste the line as it was printed, or make another with `starling cluster invite`"
+                "--join: this is not a complete invitation: paste the line as it was printed, or make another with `starling cluster invite`"
             )
         }
         let status = try await withClient(of: invitation, at: address, keys: nil) { client in

@@ -18,12 +18,12 @@ enum Machine {
             )
         }
         guard geteuid() == 0 else {
-            throw CLIError(.notPermitted, "only root can set up a service: say `sudo starling setup`")
+            throw CLIError(.notPermitted, "only root can set up a service: run `sudo starling setup`")
         }
         guard getpwnam(user) != nil, getgrnam(user) != nil else {
             throw CLIError(
                 .failed,
-                "there is no user \(user), as whom the service runs: install the package starling_….deb, which makes it"
+                "the service's user \(user) does not exist: install the package starling_….deb, which creates it"
             )
         }
     }

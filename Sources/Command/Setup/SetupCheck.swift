@@ -49,12 +49,12 @@ struct SetupCheck {
         let own = Machine.addresses()
         let found = Machine.lookUp(plan.address)
         guard !found.isEmpty else {
-            throw CLIError(.wrongUsage, "\(plan.address) leads nowhere: give this machine's address with --address")
+            throw CLIError(.wrongUsage, "\(plan.address) does not resolve: give this machine's address with --address")
         }
         guard found.contains(where: { $0.isLoopback || own.contains($0) }) else {
             throw CLIError(
                 .wrongUsage,
-                "\(plan.address) is no address of this machine, which has \(own.map(\.description).joined(separator: ", "))"
+                "\(plan.address) is not an address of this machine, which has \(own.map(\.description).joined(separator: ", "))"
             )
         }
         if !otherHosts.isEmpty, found.allSatisfy(\.isLoopback) {
@@ -75,7 +75,7 @@ struct SetupCheck {
             throw CLIError(
                 .failed,
                 "port \(port.port) is in use by another program (`ss -ltnp 'sport = :\(port.port)'` shows it): stop it"
-                    + (port.port == 443 || port.port == 80 ? ", or give --proxy if it shall lead people here" : ""))
+                    + (port.port == 443 || port.port == 80 ? ", or give --proxy if it is a proxy for this server" : ""))
         }
     }
 
@@ -85,13 +85,13 @@ struct SetupCheck {
         guard !found.isEmpty else {
             throw CLIError(
                 .failed,
-                "\(name) leads nowhere yet: enter this machine's address for it in the DNS, and wait some minutes")
+                "\(name) does not resolve yet: enter this machine's address for it in the DNS, and wait some minutes")
         }
         let known = Machine.addresses() + otherHosts.compactMap { IPAddress($0) }
         guard found.contains(where: { known.contains($0) || $0.isLoopback }) else {
             throw CLIError(
                 .failed,
-                "\(name) leads to \(found[0]), and neither to this machine (\(Machine.addresses().map(\.description).joined(separator: ", "))) nor to another server of its cluster: "
+                "\(name) resolves to \(found[0]), and neither to this machine (\(Machine.addresses().map(\.description).joined(separator: ", "))) nor to another server of its cluster: "
                     + "correct the DNS, or give --forwarded if a router or load balancer passes connections on")
         }
     }
@@ -104,7 +104,7 @@ struct SetupCheck {
             let own = try PageCertificate(certificate: file, key: key)
             if let name = plan.publicAddress?.name, !own.covers(name) {
                 let hosts = own.hosts.isEmpty ? "no host name" : own.hosts.joined(separator: ", ")
-                throw CLIError(.failed, "the certificate \(file) is for \(hosts), and not for \(name)")
+                throw CLIError(.failed, "the certificate \(file) is for \(hosts), not for \(name)")
             }
             guard own.notValidAfter > Date() else {
                 throw CLIError(.failed, "the certificate \(file) has expired")

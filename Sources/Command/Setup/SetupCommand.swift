@@ -11,15 +11,15 @@ struct SetupCommand: AsyncParsableCommand {
         discussion: """
               sudo starling setup
 
-            Asks what it has to know, shows what it will write, and ends when the server runs: with the page's address, the \
-            way to the first account, and a line to paste on each further machine. With flags and --yes it asks nothing:
+            Asks a few questions, shows what it will write, and starts the server. Then it prints the site's address, the \
+            link for the first account, and a line to paste on each further machine. With flags and --yes it asks nothing:
 
               sudo starling setup --yes --machines 3 --public-address https://starling.example --acme
 
             With --dns-failover or --floating-address, visitors get to another machine within seconds when one fails.
 
             The server's settings are in /etc/starling/NAME.yaml, its data is in /var/lib/starling/NAME, and its service is \
-            starling@NAME. You may repeat the command; flags then change what they name. To begin anew on this machine:
+            starling@NAME. You may repeat the command; flags then change what they name. To start over on this machine:
 
               sudo starling setup --reset
             """)
@@ -37,7 +37,7 @@ struct SetupCommand: AsyncParsableCommand {
     var machines: Int?
     @Option(
         help: ArgumentHelp(
-            "Join a cluster, by what `starling setup` or `starling cluster invite` printed there.",
+            "Join a cluster with the invitation that `starling setup` or `starling cluster invite` printed.",
             valueName: "invitation"))
     var join: String?
     @Option(
@@ -45,7 +45,7 @@ struct SetupCommand: AsyncParsableCommand {
     var publicAddress: String?
     @Flag(help: "Have the servers get a certificate for that name, and renew it. You agree to the authority's terms.")
     var acme = false
-    @Option(help: ArgumentHelp("With --acme: where the authority writes about problems.", valueName: "address"))
+    @Option(help: ArgumentHelp("With --acme: the e-mail address for the authority's notices.", valueName: "address"))
     var email: String?
     @Option(help: ArgumentHelp("With --acme: another authority than Let's Encrypt.", valueName: "url"))
     var acmeServer: String?
@@ -59,11 +59,13 @@ struct SetupCommand: AsyncParsableCommand {
     var proxy: String?
     @Flag(help: "The public name leads to a router or load balancer, which passes connections on to this machine.")
     var forwarded = false
-    @Flag(help: "Make the machines the name servers of the public name, which then leads only to living ones (gdnsd).")
+    @Flag(
+        help: "Make the machines the name servers of the public name, which then resolves only to healthy ones (gdnsd)."
+    )
     var dnsFailover = false
     @Option(
         help: ArgumentHelp(
-            "An unused address of the machines' common network, which a living one of them always has (keepalived).",
+            "An unused address of the machines' common network, which moves to a healthy machine (keepalived).",
             valueName: "address"))
     var floatingAddress: String?
     @Flag(help: "Turn --dns-failover or --floating-address off.")
@@ -80,7 +82,7 @@ struct SetupCommand: AsyncParsableCommand {
     func validate() throws {
         if let machines { try checkRange("--machines", machines, in: 1...9) }
         if let name, !PlannedServer.isValid(name: name) {
-            throw ValidationError("--name: a name is 1 to 63 of a-z, 0-9 and -, and not \"\(name)\"")
+            throw ValidationError("--name: a name is 1 to 63 of a-z, 0-9 and -, not \"\(name)\"")
         }
         guard (webCertificate == nil) == (webCertificateKey == nil) else {
             throw ValidationError("--web-certificate and --web-certificate-key belong together")
@@ -97,11 +99,11 @@ struct SetupCommand: AsyncParsableCommand {
         let others = [address, join, publicAddress, email, acmeServer, webCertificate, proxy]
         let hasFlags = acme || forwarded || choosesFailover
         guard !reset || others.allSatisfy({ $0 == nil }) && machines == nil && !hasFlags else {
-            throw ValidationError("--reset goes only with --name, --force, --yes and --dry-run")
+            throw ValidationError("--reset can be combined only with --name, --force, --yes and --dry-run")
         }
         guard reset || !force else { throw ValidationError("--force belongs to --reset") }
         guard join == nil || machines == nil && name == nil else {
-            throw ValidationError("the invitation says what the server is called, and that there are others")
+            throw ValidationError("--join excludes --name and --machines: the invitation has this information")
         }
     }
 

@@ -46,7 +46,7 @@ struct SetupDraft {
     ) throws(CLIError) -> SetupPlan.Start {
         if case .joining = plan.start { return plan.start }
         let data = plan.places.data(of: plan.name)
-        let reset = "To begin anew without it, run `sudo starling setup --reset` first."
+        let reset = "To start over without it, run `sudo starling setup --reset` first."
         guard let kept else {
             guard plan.start == .plan else {
                 throw CLIError(
@@ -78,7 +78,7 @@ struct SetupDraft {
     static func publicAddress(_ text: String) throws(CLIError) -> PublicAddress {
         guard let address = PublicAddress(text.contains("://") ? text : "https://\(text)"), address.isSecure else {
             throw CLIError(
-                .wrongUsage, "\"\(text)\" is not where people reach pages, such as https://starling.example")
+                .wrongUsage, "\"\(text)\" is not a site address such as https://starling.example")
         }
         return address
     }

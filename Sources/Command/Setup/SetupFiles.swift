@@ -46,20 +46,20 @@ struct SetupFiles {
             files = [
                 File(
                     path: places.plan(of: plan.name), text: Self.text(try cluster.servers[0].encoded()),
-                    reader: .service, note: "who the server is, with its secret key",
+                    reader: .service, note: "the server's identity, with its secret key",
                     laterPath: PlanSource.pathOfJoined(places.data(of: plan.name))),
                 File(
                     path: places.operatorFile, text: Self.text(try cluster.operatorKey.encoded()), reader: .nobodyElse,
                     note: "the key that may change the cluster"),
                 File(
                     path: places.clientFile, text: Self.text(try cluster.client.encoded()), reader: .everybody,
-                    note: "how programs find and know the servers"),
+                    note: "the servers' addresses and public keys, for clients"),
             ]
         } else if let client = try status?.clientPlan() ?? Self.client(of: kept, places) {
             files = [
                 File(
                     path: places.clientFile, text: Self.text(try client.encoded()), reader: .everybody,
-                    note: "how programs find and know the servers")
+                    note: "the servers' addresses and public keys, for clients")
             ]
         }
         files.append(
@@ -87,7 +87,7 @@ struct SetupFiles {
 
     func show() {
         guard !changes.isEmpty else {
-            return Terminal.line("The files in \(plan.places.settings) are as they shall be.")
+            return Terminal.line("The files in \(plan.places.settings) are up to date.")
         }
         Terminal.line("This will be written:")
         for file in changes { Terminal.line("  \(file.laterPath ?? file.path)  \(file.note)") }
@@ -95,7 +95,7 @@ struct SetupFiles {
             guard let value = laterSettings[setting] else { continue }
             Terminal.line("      \(setting.key): \(setting.isSecret ? "…" : value)")
         }
-        Terminal.line("and the service starling@\(plan.name) starts, now and whenever the machine does.")
+        Terminal.line("and the service starling@\(plan.name) starts, now and at every boot.")
     }
 
     func write() throws {

@@ -15,7 +15,7 @@ struct SetupQuestions {
         guard isAsking else { return (plan, machines) }
         guard isatty(STDIN_FILENO) == 1 else {
             throw CLIError(
-                .wrongUsage, "nobody is at the terminal to answer: say --yes, and flags for what is not as usual")
+                .wrongUsage, "there is no terminal to ask questions at: use --yes, and flags to change the defaults")
         }
         if command.address == nil {
             plan.address = try ask("Address of this machine, for the other servers", plan.address) { $0 }
@@ -23,7 +23,7 @@ struct SetupQuestions {
         if command.machines == nil, command.join == nil, draft.former.isEmpty {
             machines = try ask("How many machines will the cluster have", "1") { text throws(CLIError) in
                 guard let count = Int(text), (1...9).contains(count) else {
-                    throw CLIError(.wrongUsage, "a number from 1 to 9; three go on when one fails")
+                    throw CLIError(.wrongUsage, "a number from 1 to 9; three survive the failure of one")
                 }
                 return count
             }

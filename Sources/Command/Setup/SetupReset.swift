@@ -35,7 +35,7 @@ struct SetupReset {
         try Service(name).disable()
         try perform(moves, of: name)
         try forgetContext()
-        Terminal.line("`sudo starling setup` begins anew. Delete the moved files when you no longer need them.")
+        Terminal.line("`sudo starling setup` starts over. Delete the moved files when you no longer need them.")
     }
 
     /// - Returns: nil if there is no server.
@@ -96,7 +96,7 @@ struct SetupReset {
         let isMember = status.members.contains { $0.publicKey == own.keys.publicKey.z85 }
         guard isMember, status.members.count > 1 else { return nil }
         return
-            "\(own.name) is a member of a cluster of \(status.members.count). Run `sudo starling cluster remove \(own.name)` first, or add --force if the cluster is to be given up"
+            "\(own.name) is a member of a cluster of \(status.members.count). Run `sudo starling cluster remove \(own.name)` first, or add --force to abandon the cluster"
     }
 
     // MARK: - Files

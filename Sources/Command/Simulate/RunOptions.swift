@@ -3,18 +3,19 @@ import Simulation
 
 /// The properties of a simulated run. The seed chooses those that are not given. The output contains these options to replay a shrunken run.
 struct RunOptions: ParsableArguments {
-    @Option(help: ArgumentHelp("Kinds of faults that may happen, between commas, or none.", valueName: "names"))
+    @Option(help: ArgumentHelp("Kinds of faults that may happen, separated by commas, or none.", valueName: "names"))
     var faults: String?
-    @Option(help: ArgumentHelp("Of these kinds, those that happen in every run.", valueName: "names"))
+    @Option(help: ArgumentHelp("The kinds of faults that happen in every run.", valueName: "names"))
     var certain: String?
     @Option(help: ArgumentHelp("Longest time between two faults.", valueName: "ms"))
     var calmMilliseconds: UInt64?
     @Flag(inversion: .prefixedNo, help: "Whether leaders answer reads under a lease.")
     var leaseReads: Bool?
     @Option(
-        help: ArgumentHelp("Defences to switch off, between commas, as --mutations names them.", valueName: "names"))
+        help: ArgumentHelp(
+            "Defences to switch off, separated by commas, as --mutations names them.", valueName: "names"))
     var without: String?
-    @Option(help: ArgumentHelp("Of all faults only these, by number, or none.", valueName: "numbers"))
+    @Option(help: ArgumentHelp("Inject only the faults with these numbers, or none.", valueName: "numbers"))
     var only: String?
     @Option(help: ArgumentHelp("1 to 7.", valueName: "count"))
     var servers: Int?
@@ -22,11 +23,11 @@ struct RunOptions: ParsableArguments {
     var spares: Int?
     @Option(help: ArgumentHelp("Clients.", valueName: "count"))
     var clients: Int?
-    @Option(help: ArgumentHelp("At most so many of each client.", valueName: "count"))
+    @Option(help: ArgumentHelp("The maximum number of operations of each client.", valueName: "count"))
     var operations: Int?
-    @Option(help: ArgumentHelp("Virtual time with faults. Else 4000.", valueName: "ms"))
+    @Option(help: ArgumentHelp("Virtual time with faults. Default: 4000.", valueName: "ms"))
     var milliseconds: UInt64?
-    @Option(help: ArgumentHelp("Virtual time in which it must recover. Else 60000.", valueName: "ms"))
+    @Option(help: ArgumentHelp("Virtual time in which it must recover. Default: 60000.", valueName: "ms"))
     var healingMilliseconds: UInt64?
     @Option(help: ArgumentHelp("How long every link takes in one direction.", valueName: "ms"))
     var linkMilliseconds: Double?
@@ -46,10 +47,10 @@ struct RunOptions: ParsableArguments {
             throw ValidationError("--without \(without): the names are \(names)")
         }
         if let calmMilliseconds, !(20...1_000_000).contains(calmMilliseconds) {
-            throw ValidationError("--calm-milliseconds is 20 to 1000000, and not \(calmMilliseconds)")
+            throw ValidationError("--calm-milliseconds must be 20 to 1000000, not \(calmMilliseconds)")
         }
         if let only, RunOptions.numbers(only) == nil {
-            throw ValidationError("--only is numbers between commas, or none, and not \(only)")
+            throw ValidationError("--only must be numbers separated by commas, or none, not \(only)")
         }
         let bounds: [(name: String, value: Int?, range: ClosedRange<Int>)] = [
             ("--servers", servers, 1...7), ("--spares", spares, 0...9), ("--clients", clients, 0...100),
@@ -58,15 +59,17 @@ struct RunOptions: ParsableArguments {
         for bound in bounds {
             if let value = bound.value, !bound.range.contains(value) {
                 throw ValidationError(
-                    "\(bound.name) is \(bound.range.lowerBound) to \(bound.range.upperBound), and not \(value)")
+                    "\(bound.name) must be \(bound.range.lowerBound) to \(bound.range.upperBound), not \(value)")
             }
         }
-        if let milliseconds, milliseconds > 10_000_000 { throw ValidationError("--milliseconds is at most 10000000") }
+        if let milliseconds, milliseconds > 10_000_000 {
+            throw ValidationError("--milliseconds must be at most 10000000")
+        }
         if let healingMilliseconds, healingMilliseconds > 10_000_000 {
-            throw ValidationError("--healing-milliseconds is at most 10000000")
+            throw ValidationError("--healing-milliseconds must be at most 10000000")
         }
         if let linkMilliseconds, !(0...10_000).contains(linkMilliseconds) {
-            throw ValidationError("--link-milliseconds is 0 to 10000, and not \(linkMilliseconds)")
+            throw ValidationError("--link-milliseconds must be 0 to 10000, not \(linkMilliseconds)")
         }
     }
 

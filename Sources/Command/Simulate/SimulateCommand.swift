@@ -22,20 +22,22 @@ struct SimulateCommand: AsyncParsableCommand {
 
     @Option(help: ArgumentHelp("Run this seed alone.", valueName: "number"))
     var seed: UInt64?
-    @Option(help: ArgumentHelp("Run so many seeds, from --start on. With --mutations, at most.", valueName: "count"))
+    @Option(
+        help: ArgumentHelp(
+            "The number of seeds to run, from --start on. With --mutations, the maximum.", valueName: "count"))
     var seeds: UInt64?
-    @Option(help: ArgumentHelp("The first seed. Else 1.", valueName: "number"))
+    @Option(help: ArgumentHelp("The first seed. Default: 1.", valueName: "number"))
     var start: UInt64?
-    @Option(help: ArgumentHelp("Seeds run side by side. Else one a core.", valueName: "count"))
+    @Option(help: ArgumentHelp("How many seeds run in parallel. Default: one for each core.", valueName: "count"))
     var threads: Int?
     @Option(
         help: ArgumentHelp(
-            "With --seed: print so many of the last steps of this very run, whether it holds or not; nothing is shrunk.",
+            "With --seed: print this many of the run's last steps, whether it passes or not; nothing is shrunk.",
             valueName: "lines"))
     var trace = 0
     @Flag(
         help: """
-            Switch off one defence after another, or those of --without, and look how soon that is found, in at most \
+            Switch off one defence after another, or those of --without, and measure how soon the checks fail, in at most \
             --seeds runs that need it. Prints a page about it.
             """)
     var mutations = false
@@ -55,20 +57,22 @@ struct SimulateCommand: AsyncParsableCommand {
     func validate() throws {
         guard [seed != nil || seeds != nil && !mutations, mutations, day].count(where: { $0 }) == 1,
             seed == nil || seeds == nil
-        else { throw ValidationError("say --seed NUMBER or --seeds COUNT, or --mutations, or --day") }
-        if let seeds, seeds < 1 { throw ValidationError("--seeds is at least 1") }
+        else { throw ValidationError("give --seed NUMBER or --seeds COUNT, or --mutations, or --day") }
+        if let seeds, seeds < 1 { throw ValidationError("--seeds must be at least 1") }
         if check, !mutations { throw ValidationError("--check goes with --mutations") }
         if seed != nil, start != nil { throw ValidationError("--start goes with --seeds") }
         if let seeds, (start ?? 1).addingReportingOverflow(seeds).overflow {
             throw ValidationError("--start \(start ?? 1) leaves no room for \(seeds) seeds below 2^64")
         }
         guard (0...1_000_000).contains(trace) else {
-            throw ValidationError("--trace is 0 to 1000000, and not \(trace)")
+            throw ValidationError("--trace must be 0 to 1000000, not \(trace)")
         }
         if let threads, !(1...1_024).contains(threads) {
-            throw ValidationError("--threads is 1 to 1024, and not \(threads)")
+            throw ValidationError("--threads must be 1 to 1024, not \(threads)")
         }
-        guard (0.01...1_000).contains(hours) else { throw ValidationError("--hours is 0.01 to 1000, and not \(hours)") }
+        guard (0.01...1_000).contains(hours) else {
+            throw ValidationError("--hours must be 0.01 to 1000, not \(hours)")
+        }
     }
 
     func run() async throws {
@@ -196,7 +200,7 @@ struct SimulateCommand: AsyncParsableCommand {
         answered, \(statistics.transactionsDone) transactions done, \(statistics.leasesEnded) leases ended, \
         \(statistics.reserved) reservations, \(statistics.failureTuples) failure tuples, \
         \(statistics.refusedByPolicy) commands forbidden, \
-        \(statistics.eventsTold) events told, \(statistics.elections) elections, \
+        \(statistics.eventsTold) events delivered, \(statistics.elections) elections, \
         \(statistics.configurations) configurations, \(statistics.transfers) transfers, \(statistics.crashes) crashes, \
         \(statistics.repairs) repairs, \(statistics.snapshotsInstalled) \
         snapshots sent, \

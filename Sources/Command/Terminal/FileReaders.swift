@@ -12,7 +12,7 @@ enum FileReaders {
         var status = stat()
         guard fstat(descriptor, &status) == 0, status.isForAll else { return }
         guard fchmod(descriptor, status.st_mode & 0o700) != 0 else { return }
-        Terminal.complain("all users of this machine can read the file that this is written to")
+        Terminal.complain("all users of this machine can read the output file")
     }
 
     private static let warned = Mutex<Set<String>>([])

@@ -5,5 +5,5 @@ func checkRange<Number: Comparable>(
     _ option: String, _ value: Number?, in range: ClosedRange<Number>
 ) throws(ValidationError) {
     guard let value, !range.contains(value) else { return }
-    throw ValidationError("\(option) is \(range.lowerBound) to \(range.upperBound), and not \(value)")
+    throw ValidationError("\(option) must be \(range.lowerBound) to \(range.upperBound), not \(value)")
 }

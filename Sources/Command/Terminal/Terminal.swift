@@ -65,5 +65,5 @@ enum Terminal {
     }
 }
 
-@available(*, unavailable, message: "say it by Terminal: what others wrote must not command the terminal")
+@available(*, unavailable, message: "print through Terminal, which removes control sequences from other users' text")
 func print(_ items: Any..., separator: String = " ", terminator: String = "\n") {}

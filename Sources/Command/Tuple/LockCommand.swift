@@ -8,14 +8,14 @@ struct LockCommand: AsyncParsableCommand {
         commandName: "lock", abstract: "Run a command while nobody else, on any machine, has the same lock.",
         discussion: """
               starling lock deploy -- ./deploy.sh
-              starling lock backup --timeout 0 --keep 600 -- ./backup.sh   in the crontab of many machines: one does it
+              starling lock backup --timeout 0 --keep 600 -- ./backup.sh   in the crontab of many machines: only one runs it
 
             Exits as the command does, or with 3 if the lock is not free in time. If this machine dies, the lock is free after \
-            --lease seconds. If the cluster does not answer for so long, the command is told to end (SIGTERM), because somebody \
-            else may have the lock. Whoever kills this program by SIGKILL has to end the command, too.
+            --lease seconds. If the cluster does not answer for that long, the command is stopped (SIGTERM), because somebody \
+            else may have the lock. If you kill this program with SIGKILL, stop the command too.
 
-            The command finds a number in FENCING_TOKEN that is higher than that of each holder before: whatever the lock \
-            protects can refuse lower ones than it has seen.
+            The command finds a number in FENCING_TOKEN that is higher than that of every earlier holder: the resource that the lock \
+            protects can refuse any number below the highest that it has seen.
             """)
 
     @OptionGroup var connection: ConnectionOptions
@@ -23,24 +23,25 @@ struct LockCommand: AsyncParsableCommand {
     var name: String
     @Option(help: ArgumentHelp("How long to wait for the lock: seconds, or forever.", valueName: "seconds"))
     var timeout = "forever"
-    @Option(help: ArgumentHelp("How long the lock stays after the death of its holder.", valueName: "seconds"))
+    @Option(help: ArgumentHelp("How long the lock stays held after its holder dies.", valueName: "seconds"))
     var lease = 10.0
-    @Option(help: ArgumentHelp("How long nobody else gets the lock after the command's end.", valueName: "seconds"))
+    @Option(help: ArgumentHelp("How long to keep the lock after the command ends.", valueName: "seconds"))
     var keep = 0.0
     @Option(
-        help: ArgumentHelp("Who has the lock, for others to see. Default: this machine and process.", valueName: "text")
+        help: ArgumentHelp(
+            "The holder's name, for others to see. Default: this machine and process.", valueName: "text")
     )
     var holder: String?
-    @Argument(parsing: .postTerminator, help: ArgumentHelp("The command, behind --.", valueName: "command"))
+    @Argument(parsing: .postTerminator, help: ArgumentHelp("The command, after --.", valueName: "command"))
     var command: [String] = []
 
     func validate() throws {
         guard !command.isEmpty else {
-            throw ValidationError("name a command behind --, as in: starling lock \(name) -- ./deploy.sh")
+            throw ValidationError("name a command after --, as in: starling lock \(name) -- ./deploy.sh")
         }
-        guard (1...3_600).contains(lease) else { throw ValidationError("--lease is 1 to 3600 seconds") }
+        guard (1...3_600).contains(lease) else { throw ValidationError("--lease must be 1 to 3600 seconds") }
         guard (0...Double(Limits.leaseMilliseconds / 1_000)).contains(keep) else {
-            throw ValidationError("--keep is a number of seconds from 0 to \(Limits.leaseMilliseconds / 1_000)")
+            throw ValidationError("--keep must be a number of seconds from 0 to \(Limits.leaseMilliseconds / 1_000)")
         }
     }
 
@@ -55,7 +56,7 @@ struct LockCommand: AsyncParsableCommand {
 
     private func run(_ lock: LeasedLock, _ timeout: Timeout) async throws -> ChildExit {
         guard let token = try await lock.acquire(timeout: timeout) else {
-            throw CLIError(.notFound, "the lock \(name) is somebody else's")
+            throw CLIError(.notFound, "the lock \(name) is held by somebody else")
         }
         let signals = StopSignals()
         let process: NamedCommand
@@ -68,7 +69,7 @@ struct LockCommand: AsyncParsableCommand {
         let keeping = Task {
             let isLost = await lock.keep(token)
             if isLost {
-                Terminal.complain("the lock \(name) is lost, or may be: \(command[0]) is told to end")
+                Terminal.complain("the lock \(name) may be lost: stopping \(command[0])")
                 process.send(SIGTERM)
             }
             return isLost

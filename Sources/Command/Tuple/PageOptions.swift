@@ -3,7 +3,7 @@ import TupleSpace
 
 /// The options that select and order the matching tuples.
 struct PageOptions: ParsableArguments {
-    @Option(help: ArgumentHelp("The most tuples, 1 to \(Limits.pageTuples).", valueName: "count"))
+    @Option(help: ArgumentHelp("The maximum number of tuples, 1 to \(Limits.pageTuples).", valueName: "count"))
     var limit = 100
     @Flag(help: "Newest first. Default: oldest first.")
     var newest = false

@@ -34,7 +34,7 @@ struct RunRequest: TupleRequest {
             throw CLIError(
                 .wrongUsage,
                 """
-                a guard holds a tuple for a session, and this command has none: say 'take'. To keep a tuple until a command \
+                a guard holds a tuple for a session, and this command has none: use 'take'. To keep a tuple until a command \
                 has worked on it, run `starling tuple take SPACE TEMPLATE -- COMMAND`.
                 """)
         }

@@ -19,14 +19,14 @@ enum TupleArguments {
     static func id(_ text: String?, _ option: String) throws(CLIError) -> TupleID? {
         guard let text else { return nil }
         guard let value = UInt64(text), String(value) == text else {
-            throw CLIError(.wrongUsage, "--\(option) is the id of a tuple (a decimal number), and not \"\(text)\"")
+            throw CLIError(.wrongUsage, "--\(option) must be the id of a tuple (a decimal number), not \"\(text)\"")
         }
         return TupleID(value)
     }
 
     static func id(_ text: String) throws(CLIError) -> TupleID {
         guard let value = UInt64(text), String(value) == text else {
-            throw CLIError(.wrongUsage, "the id of a tuple is a decimal number, and not \"\(text)\"")
+            throw CLIError(.wrongUsage, "the id of a tuple must be a decimal number, not \"\(text)\"")
         }
         return TupleID(value)
     }
@@ -37,7 +37,7 @@ enum TupleArguments {
         guard let seconds = Double(text), seconds >= 0, seconds <= limit else {
             throw CLIError(
                 .wrongUsage,
-                "--lease is a number of seconds from 0 to \(Int(limit))\(orForever ? ", or forever; not" : ", and not") \"\(text)\""
+                "--lease must be a number of seconds from 0 to \(Int(limit))\(orForever ? ", or forever; not" : ", not") \"\(text)\""
             )
         }
         return UInt64((seconds * 1_000).rounded(.up))
@@ -49,7 +49,8 @@ enum TupleArguments {
         let limit = Double(Limits.timeoutMilliseconds) / 1_000
         guard let seconds = Double(text), seconds >= 0, seconds <= limit else {
             throw CLIError(
-                .wrongUsage, "--timeout is a number of seconds from 0 to \(Int(limit)), or forever; not \"\(text)\"")
+                .wrongUsage,
+                "--timeout must be a number of seconds from 0 to \(Int(limit)), or forever; not \"\(text)\"")
         }
         return .milliseconds(UInt64((seconds * 1_000).rounded(.up)))
     }

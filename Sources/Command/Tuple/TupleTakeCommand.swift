@@ -13,8 +13,8 @@ struct TupleTakeCommand: AsyncParsableCommand {
 
             \(TakeRequest.remarks)
 
-            With a command behind --, its last arguments are the fields of the tuple, as in: ./work.sh resize cat.png 640. \
-            The tuple is gone when the command exits with 0. It is back in its place when the command fails, or when this \
+            With a command after --, its last arguments are the fields of the tuple, as in: ./work.sh resize cat.png 640. \
+            The tuple is gone when the command exits with 0. It returns to the space when the command fails, or when this \
             program or its machine dies. Exits as the command does.
             """)
 
@@ -24,7 +24,9 @@ struct TupleTakeCommand: AsyncParsableCommand {
     @OptionGroup var request: TakeRequest
     @Flag(help: "Print JSON.")
     var json = false
-    @Argument(parsing: .postTerminator, help: ArgumentHelp("Works on the tuple, behind --.", valueName: "command"))
+    @Argument(
+        parsing: .postTerminator,
+        help: ArgumentHelp("The command that processes the tuple, after --.", valueName: "command"))
     var command: [String] = []
 
     func run() async throws {

@@ -21,18 +21,18 @@ struct WatchRequest: TupleRequest {
     var template: String?
     @Option(help: ArgumentHelp("Start after this position. Default: now.", valueName: "index.ordinal"))
     var after: String?
-    @Option(help: ArgumentHelp("Stop after so many events.", valueName: "count"))
+    @Option(help: ArgumentHelp("Stop after this many events.", valueName: "count"))
     var count: Int?
 
     func validate() throws {
-        if let count, count < 1 { throw ValidationError("--count is at least 1, and not \(count)") }
+        if let count, count < 1 { throw ValidationError("--count must be at least 1, not \(count)") }
     }
 
     func prepare(in space: String, _ output: TupleOutput) throws -> TupleAction {
         let template = try template.map { try TupleArguments.template($0) }
         let position = try after.map { text in
             guard let position = Position(text) else {
-                throw CLIError(.wrongUsage, "--after is a position, as 12.0, and not \"\(text)\"")
+                throw CLIError(.wrongUsage, "--after must be a position such as 12.0, not \"\(text)\"")
             }
             return position
         }

@@ -22,7 +22,7 @@ struct WriteRequest: TupleRequest {
     @Option(help: ArgumentHelp("An idempotency key, 1 to 255 bytes.", valueName: "text"))
     var key: String?
     @Option(
-        help: ArgumentHelp("The tuple expires after so long, unless its lease is renewed.", valueName: "seconds")
+        help: ArgumentHelp("The tuple expires after this time, unless its lease is renewed.", valueName: "seconds")
     )
     var lease: String?
     @Option(help: ArgumentHelp("Write only if no tuple matches this template.", valueName: "template"))

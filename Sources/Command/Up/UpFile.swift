@@ -72,21 +72,22 @@ struct UpFile {
             }
         }
         guard !list.isEmpty else {
-            throw CLIError(.wrongUsage, "\(path): servers is missing: a list of what is to be started")
+            throw CLIError(.wrongUsage, "\(path): servers is missing: a list of the servers to start")
         }
         for item in list { try add(item, defaults, directory) }
     }
 
     private mutating func add(_ item: Node, _ defaults: ConfigFile, _ directory: String) throws(CLIError) {
         var own = try Self.settings(item, path, directory, isServer: true)
-        guard let name = own.remove(.name) else { throw YAMLFile.failure(path, item, "a server has a name") }
+        guard let name = own.remove(.name) else { throw YAMLFile.failure(path, item, "each server needs a name") }
         own.complete(by: defaults)
         let data = own.values[.data] ?? "\(places.data)/\(name)"
         if servers.contains(where: { $0.name == name }) {
-            throw YAMLFile.failure(path, item, "server \(name) is there twice")
+            throw YAMLFile.failure(path, item, "server \(name) appears twice")
         }
         if let other = servers.first(where: { $0.settings[.data] == data }) {
-            throw YAMLFile.failure(path, item, "servers \(other.name) and \(name) have one data directory, \(data)")
+            throw YAMLFile.failure(
+                path, item, "servers \(other.name) and \(name) have the same data directory, \(data)")
         }
         let settings = own.values.merging([.data: data]) { own, _ in own }
         servers.append(Server(name: name, settings: settings, lines: own.lines))

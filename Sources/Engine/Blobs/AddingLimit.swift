@@ -19,7 +19,7 @@ public final class AddingLimit: Sendable {
             return true
         }
         guard hasRoom else {
-            throw BlobFailure(.unavailable, "Too many files are being kept at once. Try again in a moment.")
+            throw BlobFailure(.unavailable, "Too many files are being stored at once. Try again in a moment.")
         }
         defer { held.withLock { $0 -= byteCount } }
         return try await add()

@@ -32,7 +32,7 @@ package struct QuorumForesight: Sendable {
         if leaving.count * 2 > before.count {
             return
                 "\(Self.list(leaving)) are a majority of the \(before.count) voters. Remove them one after another, so that"
-                + " each step is seen to work, or say --force"
+                + " you can check each step, or use --force"
         }
         let heard = before.filter { $0.isReachable && voters.contains($0.name) }.count
         if heard < voters.count / 2 + 1 {

@@ -11,7 +11,7 @@ struct BlobFile: OpenBlob {
         do throws(InputError) {
             return try file.read(at: offset, upTo: count)
         } catch {
-            throw BlobFailure(.unavailable, "This server cannot read what it keeps of the object store: \(error).")
+            throw BlobFailure(.unavailable, "This server cannot read its cached copy from the object store: \(error).")
         }
     }
 }

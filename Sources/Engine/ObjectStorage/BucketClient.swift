@@ -163,7 +163,7 @@ struct BucketClient: Sendable {
         let breaker = request.method == "GET" ? reads : writes
         try breaker.enter()
         let deadline = ContinuousClock.now + timeouts.repeating
-        var (problem, took) = ("nobody waits for the answer", Duration.zero)
+        var (problem, took) = ("the request was cancelled", Duration.zero)
         for pause in [.zero] + pauses {
             // Repeat a request only if there is time for an answer that takes as long as the last one.
             guard !Task.isCancelled, ContinuousClock.now + pause + took < deadline else { break }

@@ -201,6 +201,6 @@ public final class ObjectStorage: BlobStore {
     /// Reports a problem, and returns a simple sentence for people who add and view pictures.
     private func outOfOrder(_ problem: BlobFailure) -> BlobFailure {
         report(problem)
-        return BlobFailure(.outOfOrder, "The place for pictures does not work now.")
+        return BlobFailure(.outOfOrder, "The picture storage is unavailable.")
     }
 }

@@ -31,7 +31,7 @@ public struct CronSchedule: Sendable {
         let fields = (Self.short[trimmed.lowercased()] ?? trimmed).split(whereSeparator: \.isWhitespace)
         guard fields.count == CronField.all.count else {
             throw .schedule(
-                "'\(text.prefix(100))' is none: write minute, hour, day of the month, month and day of the week, or "
+                "'\(text.prefix(100))' is not a schedule: write minute, hour, day of the month, month and day of the week, or "
                     + Self.short.keys.sorted().joined(separator: ", "))
         }
         var numbers: [Set<Int>] = []
@@ -44,7 +44,7 @@ public struct CronSchedule: Sendable {
         matchesEither = !fields[2].hasPrefix("*") && !fields[4].hasPrefix("*")
         self.zone = zone
         guard days(from: 0).first(where: { _ in true }) != nil else {
-            throw .schedule("'\(text.prefix(100))' never comes: no such month has that day")
+            throw .schedule("'\(text.prefix(100))' never occurs: none of its months has that day")
         }
     }
 
@@ -120,7 +120,7 @@ private struct CronField {
             // A step needs a range, because implementations disagree about the meaning of 5/10.
             guard let step, step > 0, halves[0] == "*" || halves.count == 1 || ends.count == 2 else {
                 throw .schedule(
-                    "the \(name) is a number, a range such as 1-5, or either with a step such as */15 or 1-9/2, and not "
+                    "the \(name) must be a number, a range such as 1-5, or either with a step such as */15 or 1-9/2, not "
                         + "'\(part.prefix(100))'")
             }
             var (first, last) = (range.lowerBound, range.upperBound)
@@ -141,7 +141,7 @@ private struct CronField {
         guard let number = word ?? Self.number(text), range.contains(number) else {
             let names = words.isEmpty ? "" : " or a name such as \(words[1])"
             throw .schedule(
-                "the \(name) is \(range.lowerBound) to \(range.upperBound)\(names), and not '\(text.prefix(100))'")
+                "the \(name) must be \(range.lowerBound) to \(range.upperBound)\(names), not '\(text.prefix(100))'")
         }
         return number
     }

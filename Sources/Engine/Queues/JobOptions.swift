@@ -32,10 +32,10 @@ public struct JobOptions: Equatable, Sendable {
 
     /// - Throws: if an option is invalid.
     package func validate() throws(Failure) {
-        if let attempts, attempts < 1 { throw .job("'attempts' is 1 or more, and not \(attempts)") }
+        if let attempts, attempts < 1 { throw .job("'attempts' must be 1 or more, not \(attempts)") }
         for (name, time) in [("limit", limit), ("keep", keep)] {
             guard let time, !(time > .zero && time <= .milliseconds(Limits.leaseMilliseconds)) else { continue }
-            throw .job("'\(name)' is more than 0 and at most \(Limits.leaseMilliseconds / 86_400_000) days")
+            throw .job("'\(name)' must be more than 0 and at most \(Limits.leaseMilliseconds / 86_400_000) days")
         }
         for queue in then { try SpaceName.validate(QueueSpaces(queue).jobs) }
     }
@@ -90,5 +90,5 @@ extension Duration {
 }
 
 extension Failure {
-    static func job(_ problem: String) -> Failure { Failure(.malformed, "a job cannot be added so: \(problem)") }
+    static func job(_ problem: String) -> Failure { Failure(.malformed, "the job cannot be added: \(problem)") }
 }

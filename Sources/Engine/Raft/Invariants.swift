@@ -9,7 +9,7 @@ extension Node {
         check(durability.durable <= log.last, "durable \(durability.durable) is beyond the last entry \(log.last)")
         check(commit <= log.last, "commit \(commit) is beyond the last entry \(log.last)")
         check(handedOut == commit, "handed out to \(handedOut), but committed to \(commit)")
-        check(log.base <= commit, "the log begins behind \(log.base), which is beyond commit \(commit)")
+        check(log.base <= commit, "the log begins after \(log.base), which is beyond commit \(commit)")
         check(snapshotIndex >= log.base, "compacted to \(log.base), but the snapshot has only \(snapshotIndex)")
         check(log.lastTerm <= term, "an entry of term \(log.lastTerm) is in the log in term \(term)")
         check(durability.stored <= durability.issued, "a write is stored that was not issued")
@@ -31,7 +31,7 @@ extension Node {
         var previous = log.base
         var previousTerm = log.baseTerm
         while let entry = log.entry(at: previous.next) {
-            check(entry.index == previous.next, "entry \(entry.index) stands behind \(previous)")
+            check(entry.index == previous.next, "entry \(entry.index) follows \(previous)")
             check(entry.term >= previousTerm, "term \(entry.term) follows term \(previousTerm) at \(entry.index)")
             previous = entry.index
             previousTerm = entry.term
@@ -60,7 +60,7 @@ extension Node {
                 check(flaw == nil, "the configuration at \(after.index): \(flaw ?? "")")
             }
             let uncommitted = placed.count { $0.index > commit }
-            check(!leaderIsCurrent || uncommitted <= 1, "\(uncommitted) configurations are under way")
+            check(!leaderIsCurrent || uncommitted <= 1, "\(uncommitted) configurations are uncommitted")
         }
         for item in placed where item.index > .zero {
             let flaw = item.configuration.flaw
@@ -77,7 +77,7 @@ extension Node {
         guard role == .leader else { return }
         let expected = (configuration.members.map(\.id) + former.map(\.member.id)).filter { $0 != id }.sorted()
         check(progress.map(\.id) == expected, "the leader's progress is of \(progress.map(\.id)), not of \(expected)")
-        check(membership.isDue || isSettled, "a change is under way and nobody looks after it")
+        check(membership.isDue || isSettled, "a change is in progress, but the leader does not track it")
     }
 
     private func checkLeadership(_ check: (Bool, @autoclosure () -> String) -> Void) {
@@ -100,7 +100,7 @@ extension Node {
         check(leader != id, "a \(role.rawValue) that leads")
         check(
             progress.isEmpty && uncommittedBytes == 0 && transfer == nil,
-            "a \(role.rawValue) with what only leaders have")
+            "a \(role.rawValue) with a leader's state")
         check(leaderReads.out.isEmpty && leaderReads.waiting.isEmpty, "a \(role.rawValue) with a leader's reads")
         check(role == .follower || leader == nil, "a \(role.rawValue) with a leader")
         check(
@@ -121,9 +121,9 @@ extension Configuration {
         if before.members.isEmpty { return nil }  // a server that joined later lacks the first one
         if featureLevel < before.featureLevel { return "a lower feature level" }
         if before.isJoint {
-            return !isJoint && voters == before.voters ? nil : "not what the joint one before leads to"
+            return !isJoint && voters == before.voters ? nil : "not the result of the preceding joint configuration"
         }
-        if isJoint { return outgoingVoters == before.voters ? nil : "it is joint with others than the voters before" }
-        return voters == before.voters ? nil : "other voters without a joint one between"
+        if isJoint { return outgoingVoters == before.voters ? nil : "its outgoing voters are not the previous voters" }
+        return voters == before.voters ? nil : "the voters change without a joint configuration"
     }
 }

@@ -201,7 +201,7 @@ public struct Replica: Sendable {
         switch message {
         case .raft(let message):
             guard message.from == sender else {
-                return noteRefused(sender, "a message of consensus in the name of \(message.from)")
+                return noteRefused(sender, "a Raft message that claims to be from \(message.from)")
             }
             if peers.supports(message.featureLevel, sender) { askForClock(of: sender) }
             step(.message(message))

@@ -81,7 +81,7 @@ public struct ClientFile: Equatable, Sendable {
         }
         let text = try text(path)
         guard let context = try? JSONDecoder().decode(SavedContext.self, from: Data(text.utf8)) else {
-            throw Invalid(description: "\(path) cannot be read; `starling demo` writes it anew")
+            throw Invalid(description: "\(path) cannot be read; `starling demo` writes it again")
         }
         guard isOver(demo: context.pid) else { return context.clientFile }
         guard isServer else { throw unknown }
@@ -112,13 +112,13 @@ public struct ClientFile: Equatable, Sendable {
     private static func problem(in json: [UInt8], _ error: any Error) -> String {
         guard let kind = try? JSONDecoder().decode(Kind.self, from: Data(json)) else {
             let text = String(decoding: json, as: UTF8.self).filter { !$0.isWhitespace }
-            return text.first == "{" && text.last != "}" ? "it is cut short" : "it is no JSON object, or a damaged one"
+            return text.first == "{" && text.last != "}" ? "it is cut short" : "it is not a valid JSON object"
         }
         if let format = kind.format, format != "starling-client-plan" { return "it says that it is a \(format)" }
         switch error as? DecodingError {
         case .keyNotFound(let key, _): return "\"\(key.stringValue)\" is missing"
         case .typeMismatch(_, let context), .valueNotFound(_, let context):
-            return "\"\(context.codingPath.last?.stringValue ?? "")\" is not what it should be"
+            return "\"\(context.codingPath.last?.stringValue ?? "")\" has an invalid value"
         default: return "it is damaged"
         }
     }

@@ -97,7 +97,7 @@ extension ClientLoop {
                     id,
                     .failure(
                         Failure(
-                            .outcomeUnknown, "the server was lost before it told the outcome; it may have been done")
+                            .outcomeUnknown, "the connection was lost before the server replied; it may have been done")
                     ))
                 continue
             }
@@ -129,9 +129,9 @@ extension ClientLoop {
     private func readNews(_ connection: Connection) throws(ZeroMQError) {
         while let news = try connection.monitor.next() {
             switch news.event {
-            case .disconnected: return leave("it hung up")
+            case .disconnected: return leave("it closed the connection")
             case .handshakeFailed:
-                let reason = "it does not hold the key that is expected of it, or refused ours"
+                let reason = "it does not have the expected key, or refused the client's key"
                 leave(reason)
                 // Count two refusals of each server, because a server may have died at this moment.
                 return countRefusal(Failure(.noLeader, "no server can be used: \(reason)"), of: 2 * servers.count)
@@ -148,7 +148,7 @@ extension ClientLoop {
             connection.heard(at: now)
             let isGood = connection.received.withUnsafeBytes { handle($0) }
             try connection.socket.skipRest(after: connection.received)
-            guard isGood else { return leave("it sent what is not of this protocol") }
+            guard isGood else { return leave("it violated the protocol") }
             guard connection === self.connection else { return }
             if leaveAfterFrame == connection.generation { return leave("it finds no leader, or is too busy") }
         }

@@ -36,7 +36,7 @@ extension LoadDriver {
             if let fatal { throw fatal }
             let now = MachineClock.monotonicNanoseconds
             tend(at: now)
-            guard now < until else { throw LoadFailure(description: "no server welcomed every connection within 10 s") }
+            guard now < until else { throw LoadFailure(description: "not every connection was accepted within 10 s") }
         }
     }
 
@@ -201,7 +201,7 @@ extension LoadDriver {
             case .pong, .hello, .requests, .ping: break
             }
         } catch {
-            fatal = LoadFailure(description: "a server sent what is not of this protocol: \(error)")
+            fatal = LoadFailure(description: "a server violated the protocol: \(error)")
         }
     }
 
@@ -224,7 +224,7 @@ extension LoadDriver {
             !ReplyPeek.isFound(response.payload)
         {
             fatal = LoadFailure(
-                description: "a \(plan.operation.rawValue) found nothing, where it must find what was written")
+                description: "a \(plan.operation.rawValue) did not find a tuple that was written before")
             return
         }
         sessions[index].isOutstanding = false

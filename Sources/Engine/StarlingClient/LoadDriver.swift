@@ -55,7 +55,8 @@ public final class LoadDriver {
             throw LoadFailure(description: "a run needs at least one session, one connection and one server")
         }
         if case .seconds = plan.extent, plan.operation == .take || plan.operation == .queue {
-            throw LoadFailure(description: "a \(plan.operation.rawValue) is of a number of requests, not of seconds")
+            throw LoadFailure(
+                description: "a \(plan.operation.rawValue) is measured by a number of requests, not of seconds")
         }
         if plan.operation == .queue, plan.sessions % 2 == 1 {
             throw LoadFailure(description: "a queue needs as many sessions that write as sessions that take")

@@ -31,7 +31,7 @@ package struct JSONParser {
         skipSpace()
         let value = try value()
         skipSpace()
-        guard index == bytes.count else { throw failure("there is more after the end of the text") }
+        guard index == bytes.count else { throw failure("unexpected text after the JSON value") }
         return value
     }
 
@@ -120,7 +120,7 @@ package struct JSONParser {
         let leadingZero = peek == UInt8(ascii: "0")
         let whole = digits()
         guard whole > 0 else { throw failure("expected a digit") }
-        guard !leadingZero || whole == 1 else { throw failure("a number begins with a superfluous 0", at: start) }
+        guard !leadingZero || whole == 1 else { throw failure("a number has a leading zero", at: start) }
         var isInteger = true
         if take(".") {
             isInteger = false
@@ -160,7 +160,7 @@ package struct JSONParser {
         while let byte = peek, byte != UInt8(ascii: "\""), byte != UInt8(ascii: "\\"), byte >= 0x20 { index += 1 }
         var text = try utf8(start..<index)
         while true {
-            guard let byte = peek else { throw failure("a string does not end") }
+            guard let byte = peek else { throw failure("a string is not closed") }
             switch byte {
             case UInt8(ascii: "\""):
                 index += 1
@@ -190,7 +190,7 @@ package struct JSONParser {
     private mutating func escape() throws(MalformedJSON) -> Unicode.Scalar {
         let start = index
         index += 1
-        guard let byte = peek else { throw failure("a string does not end") }
+        guard let byte = peek else { throw failure("a string is not closed") }
         index += 1
         switch byte {
         case UInt8(ascii: "\""): return "\""
@@ -211,12 +211,12 @@ package struct JSONParser {
         if let scalar = Unicode.Scalar(first) { return scalar }
         // This is a surrogate, which is valid only as the first half of a pair.
         guard first < 0xdc00, take("\\"), take("u") else {
-            throw failure("a surrogate without its other half", at: start)
+            throw failure("an unpaired surrogate", at: start)
         }
         let second = try hexDigits()
         guard (0xdc00...0xdfff).contains(second),
             let scalar = Unicode.Scalar(0x1_0000 + (UInt32(first - 0xd800) << 10) + UInt32(second - 0xdc00))
-        else { throw failure("a surrogate without its other half", at: start) }
+        else { throw failure("an unpaired surrogate", at: start) }
         return scalar
     }
 
@@ -254,7 +254,7 @@ package struct JSONParser {
         var reason = reason
         if position == nil, let character = character(at: place), "“”„‟‘’‚‛«»‹›".contains(character) {
             // Word processors and phones replace straight quotation marks with these.
-            reason += "; \(character) is a typographic quotation mark, and JSON wants the straight one: \""
+            reason += "; \(character) is a typographic quotation mark, but JSON needs the straight one: \""
         }
         return MalformedJSON(reason: reason, line: line, column: place - lineStart + 1)
     }

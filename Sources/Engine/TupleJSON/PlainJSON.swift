@@ -14,7 +14,7 @@ package enum PlainJSON {
 
     package static func tuple(_ json: JSON) throws(JSONText.Invalid) -> Tuple {
         guard case .array(let fields) = json else {
-            throw JSONText.Invalid(description: "a tuple is an array, and not \(json.kind)")
+            throw JSONText.Invalid(description: "a tuple must be an array, not \(json.kind)")
         }
         return Tuple(fields.map(value))
     }

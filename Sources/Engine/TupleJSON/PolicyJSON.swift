@@ -9,7 +9,7 @@ package enum PolicyJSON {
 
     package static func policy(_ json: JSON) throws(InvalidJSONValue) -> Policy {
         guard case .object(let members) = json else {
-            throw InvalidJSONValue(path: "policy", reason: "an object belongs here, not \(json.kind)")
+            throw InvalidJSONValue(path: "policy", reason: "expected an object, not \(json.kind)")
         }
         var policy = Policy()
         for member in members {
@@ -72,7 +72,7 @@ package enum PolicyJSON {
         InvalidJSONValue(
             path: path,
             reason:
-                #"a condition is "signed-in", {"user":"name"}, {"role":"name"}, {"caller-in":field}, or {"exists":{"space":…,"tuple":…}} or "absent" so"#
+                #"a condition is "signed-in", {"user":"name"}, {"role":"name"}, {"caller-in":field}, or {"exists":{"space":…,"tuple":…}} or the same with "absent""#
         )
     }
 
@@ -88,11 +88,11 @@ package enum PolicyJSON {
                 for (number, json) in elements.enumerated() { read.append(try part(json, "\(path).tuple[\(number)]")) }
                 parts = read
             default:
-                throw InvalidJSONValue(path: path, reason: "the name of a 'space' and a 'tuple' belong here, no more")
+                throw InvalidJSONValue(path: path, reason: "expected only the members 'space' and 'tuple'")
             }
         }
         guard let space, let parts else {
-            throw InvalidJSONValue(path: path, reason: "the name of a 'space' and a 'tuple' belong here")
+            throw InvalidJSONValue(path: path, reason: "expected the members 'space' and 'tuple'")
         }
         return (space, parts)
     }

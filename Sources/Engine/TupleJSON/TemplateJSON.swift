@@ -31,7 +31,7 @@ package enum TemplateJSON {
         if names == ["prefix"] {
             guard case .string(let prefix) = members[0].value else {
                 throw InvalidJSONValue(
-                    path: "\(path).prefix", reason: "a string belongs here, not \(members[0].value.kind)")
+                    path: "\(path).prefix", reason: "expected a string, not \(members[0].value.kind)")
             }
             return .prefix(prefix)
         }
@@ -48,7 +48,7 @@ package enum TemplateJSON {
 
     private static func regex(_ json: JSON, path: String) throws(InvalidJSONValue) -> String {
         guard case .string(let pattern) = json else {
-            throw InvalidJSONValue(path: path, reason: "a string belongs here, not \(json.kind)")
+            throw InvalidJSONValue(path: path, reason: "expected a string, not \(json.kind)")
         }
         if let problem = RegexDialect.problem(in: pattern) { throw InvalidJSONValue(path: path, reason: problem) }
         return pattern
@@ -74,7 +74,7 @@ package enum TemplateJSON {
                 }
             case ("open", .bool(let value)): open = value
             case ("open", let value):
-                throw InvalidJSONValue(path: "\(path).open", reason: "a boolean belongs here, not \(value.kind)")
+                throw InvalidJSONValue(path: "\(path).open", reason: "expected a boolean, not \(value.kind)")
             default:
                 throw InvalidJSONValue(path: "\(path).range", reason: "a range is an array of its two ends")
             }

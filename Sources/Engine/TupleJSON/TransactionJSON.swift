@@ -45,7 +45,7 @@ private struct AlternativeReader {
         .Member]
     {
         guard case .object(let members) = json else {
-            throw InvalidJSONValue(path: path, reason: "an object belongs here, not \(json.kind)")
+            throw InvalidJSONValue(path: path, reason: "expected an object, not \(json.kind)")
         }
         for member in members where !allowed.contains(member.name) {
             throw InvalidJSONValue(
@@ -70,7 +70,7 @@ private struct AlternativeReader {
         var steps: [Transaction.Step] = []
         if let found = members.first(where: { $0.name == "steps" }) {
             guard case .array(let elements) = found.value else {
-                throw InvalidJSONValue(path: "\(path).steps", reason: "an array of steps belongs here")
+                throw InvalidJSONValue(path: "\(path).steps", reason: "expected an array of steps")
             }
             guard elements.count <= Limits.steps else {
                 throw InvalidJSONValue(
@@ -120,7 +120,7 @@ private struct AlternativeReader {
             let fields = try Self.members(body, inner, ["step", "tuple"])
             guard let target = try Self.value("step", fields, inner).integer.flatMap({ Int(exactly: $0) }) else {
                 throw InvalidJSONValue(
-                    path: "\(inner).step", reason: "the number of an earlier step belongs here; the guard is 0")
+                    path: "\(inner).step", reason: "expected the number of an earlier step; the guard is 0")
             }
             return .replace(step: target, try tuple(try Self.value("tuple", fields, inner), "\(inner).tuple"))
         default:
@@ -141,7 +141,7 @@ private struct AlternativeReader {
         let given = members.filter { $0.name == "delay" || $0.name == "at" }
         guard let member = given.first else { return nil }
         guard given.count == 1 else {
-            throw InvalidJSONValue(path: place, reason: "'delay' or 'at' belongs here, not both")
+            throw InvalidJSONValue(path: place, reason: "expected 'delay' or 'at', not both")
         }
         let milliseconds = try Self.milliseconds(member.value, "\(place).\(member.name)")
         guard member.name == "delay" else { return .at(milliseconds: milliseconds) }
@@ -163,7 +163,7 @@ private struct AlternativeReader {
             }
         // This bound is far beyond every date.
         guard let seconds, seconds >= 0, seconds < 1e12 else {
-            throw InvalidJSONValue(path: place, reason: "a number of seconds belongs here, 0 or more")
+            throw InvalidJSONValue(path: place, reason: "expected a number of seconds, 0 or more")
         }
         return UInt64((seconds * 1_000).rounded(.up))
     }
@@ -184,7 +184,7 @@ private struct AlternativeReader {
 
     private func space(_ members: [JSON.Member], _ place: String) throws(InvalidJSONValue) -> String {
         guard case .string(let name) = try Self.value("space", members, place) else {
-            throw InvalidJSONValue(path: "\(place).space", reason: "the name of a space belongs here")
+            throw InvalidJSONValue(path: "\(place).space", reason: "expected the name of a space")
         }
         do throws(Failure) {
             try SpaceName.validate(name)
@@ -228,7 +228,7 @@ private struct AlternativeReader {
         let members = try Self.members(json, place, ["bind", "type"])
         guard case .string(let name) = try Self.value("bind", members, place), !name.isEmpty, name.utf8.count <= 64
         else {
-            throw InvalidJSONValue(path: "\(place).bind", reason: "a name of 1 to 64 bytes belongs here")
+            throw InvalidJSONValue(path: "\(place).bind", reason: "expected a name of 1 to 64 bytes")
         }
         guard !names.contains(name) else {
             throw InvalidJSONValue(path: "\(place).bind", reason: "'\(name)' is bound already")
@@ -248,14 +248,15 @@ private struct AlternativeReader {
         switch (members[0].name, members[0].value) {
         case ("formal", .string(let name)):
             guard let number = names.firstIndex(of: name) else {
-                throw InvalidJSONValue(path: place, reason: "the formal '\(name.prefix(64))' is not bound by then")
+                throw InvalidJSONValue(
+                    path: place, reason: "the formal '\(name.prefix(64))' is not bound by an earlier step")
             }
             return .formal(number)
         case ("id-of", let json) where json.integer != nil:
             guard let step = json.integer.flatMap({ Int(exactly: $0) }) else { return nil }
             return .id(ofStep: step)
-        case ("formal", _): throw InvalidJSONValue(path: place, reason: "the name of a formal belongs here")
-        case ("id-of", _): throw InvalidJSONValue(path: place, reason: "the number of an earlier step belongs here")
+        case ("formal", _): throw InvalidJSONValue(path: place, reason: "expected the name of a formal")
+        case ("id-of", _): throw InvalidJSONValue(path: place, reason: "expected the number of an earlier step")
         default: return nil
         }
     }
@@ -266,9 +267,9 @@ private struct AlternativeReader {
     ) throws(InvalidJSONValue) -> Transaction.Field {
         guard members.count == 2, let formal = members.first(where: { $0.name == "formal" }),
             case .formal(let number)? = try known(.object([formal]), place)
-        else { throw InvalidJSONValue(path: place, reason: "'plus' stands beside the name of a 'formal'") }
+        else { throw InvalidJSONValue(path: place, reason: "'plus' needs a 'formal'") }
         guard let more = more.integer else {
-            throw InvalidJSONValue(path: "\(place).plus", reason: "a whole number belongs here, not \(more.kind)")
+            throw InvalidJSONValue(path: "\(place).plus", reason: "expected a whole number, not \(more.kind)")
         }
         return .sum(number, more)
     }

@@ -24,7 +24,7 @@ package enum TupleJSON {
     /// The elements of an array with an allowed number of fields.
     package static func fields(_ json: JSON, path: String, of what: String) throws(InvalidJSONValue) -> [JSON] {
         guard case .array(let elements) = json else {
-            throw InvalidJSONValue(path: path, reason: "\(what) is an array, not \(json.kind)")
+            throw InvalidJSONValue(path: path, reason: "\(what) must be an array, not \(json.kind)")
         }
         guard (1...Limits.fieldsPerTuple).contains(elements.count) else {
             throw InvalidJSONValue(
@@ -84,9 +84,9 @@ package enum TupleJSON {
             try checkDepth(depth, path: path)
             return .map(try entries(members, path: inner, depth: depth + 1))
         case ("bytes", _), ("symbol", _), ("int", _):
-            throw InvalidJSONValue(path: inner, reason: "a string belongs here, not \(member.value.kind)")
+            throw InvalidJSONValue(path: inner, reason: "expected a string, not \(member.value.kind)")
         case ("map", _):
-            throw InvalidJSONValue(path: inner, reason: "an object belongs here, not \(member.value.kind)")
+            throw InvalidJSONValue(path: inner, reason: "expected an object, not \(member.value.kind)")
         default:
             throw InvalidJSONValue(path: path, reason: objectRule)
         }

@@ -19,7 +19,7 @@ public enum LogError: Error, Equatable, Sendable, CustomStringConvertible {
         case .failed(let error):
             "the log can no longer be trusted to be durable: \(error)"
         case .poisoned(let reason):
-            "the log was given up after its first failure (\(reason)); restart the server"
+            "the log was closed after its first failure (\(reason)); restart the server"
         case .diskFull(let error):
             error.isNoSpace ? "the disk is full: \(error)" : error.description
         case .invalidWrite(let reason):

@@ -77,9 +77,10 @@ struct OperationsRoutes: Sendable {
     private func pictures() -> [MetricFamily] {
         let usage = microblog.index.pictureUsage
         return [
-            .gauge("starling_pictures_bytes", "Bytes of all people's pictures.", Double(usage.all)),
+            .gauge("starling_pictures_bytes", "Bytes of all users' pictures.", Double(usage.all)),
             .gauge(
-                "starling_pictures_largest_share_bytes", "Those of whoever keeps most of them.", Double(usage.largest)),
+                "starling_pictures_largest_share_bytes", "Bytes of pictures of the user who stores most.",
+                Double(usage.largest)),
         ]
     }
 

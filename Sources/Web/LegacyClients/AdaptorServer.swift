@@ -57,7 +57,7 @@ package struct AdaptorServer: Sendable {
             entrance: { request in
                 // An adaptor acts for its user, whoever calls it. So it must refuse calls from web pages.
                 guard request.headerFields[.origin] == nil else {
-                    throw APIError(.forbidden, "foreign-origin", "an adaptor takes nothing from web pages")
+                    throw APIError(.forbidden, "foreign-origin", "an adaptor accepts no requests from web pages")
                 }
                 try await names.check(request)
             },

@@ -50,7 +50,7 @@ package struct RequestRoute: Sendable {
             }
         guard !isUnknown else {
             try? await context.connection.channel.close()
-            throw APIError.busy("nobody knows whether it was done")
+            throw APIError.busy("the outcome is unknown")
         }
         if let failure = error as? Failure, [.notAllowed, .unknownToken].contains(failure.code) {
             context.refusal.note(failure.message)

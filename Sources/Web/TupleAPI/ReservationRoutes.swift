@@ -69,7 +69,7 @@ extension TupleRoutes {
     private func answer(_ id: ReservationID, _ result: (isPresent: Bool, position: Position)) throws -> Response {
         guard result.isPresent else {
             throw APIError(
-                .notFound, "no-match", "there is no such reservation, or its time is up",
+                .notFound, "no-match", "there is no such reservation, or it has expired",
                 headers: [.starlingPosition: result.position.description])
         }
         return respond(.object([.init("reservation", .string(id.description))]), position: result.position)

@@ -150,7 +150,7 @@ package struct TupleRoutes: Sendable {
         try fields.finish(allowing: "alternatives, timeout")
         if transaction.holds, !(store is CommandInSession) {
             throw APIError.malformed(
-                "a guard holds a tuple for a session: name yours in Starling-Session, or say 'take'")
+                "a guard holds a tuple for a session: name yours in Starling-Session, or use 'take'")
         }
         let key = try Self.idempotencyKey(context, body: body)
         let result = try await waiting(context, transaction.timeout) { [store] in
@@ -246,7 +246,7 @@ package struct TupleRoutes: Sendable {
         let page = try fields.page()
         try fields.finish(allowing: "limit, after")
         guard page.before == nil, page.order == .oldest else {
-            throw APIError.malformed("hidden tuples come oldest first: go on with 'after'")
+            throw APIError.malformed("hidden tuples come oldest first: continue with 'after'")
         }
         let result = try await store.hidden(in: context.parameter("space"), after: page.after, limit: page.limit)
         let tuples = result.tuples.map { hidden in

@@ -129,7 +129,7 @@ struct CertificateOrderTests {
         let stranger = await problem { _, _, _ in (200, [], Array("<html>".utf8)) }
         #expect(
             stranger?.description
-                == "https://x.example is not an authority that speaks ACME: the directory cannot be read")
+                == "https://x.example is not an ACME certificate authority: the directory cannot be read")
     }
 
     @Test("come from the same account each time")

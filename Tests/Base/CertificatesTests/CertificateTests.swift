@@ -85,7 +85,7 @@ struct CertificateTests {
             // Trusting both does.
             #expect(await check(pair, by: [ours.certificate, other.certificate], now: real) == .success(key))
         }
-        #expect(problem(await check([])) == "certificate: none was shown")
+        #expect(problem(await check([])) == "certificate: no certificate was presented")
     }
 
     @Test("that were changed are not believed")
@@ -114,7 +114,7 @@ struct CertificateTests {
         let ours = try CertificateAuthority(named: "ours", days: 100)
         #expect(
             problem(await check([ours.certificate], by: [ours.certificate], now: Date()))
-                == "certificate of \"ours\": is an authority's, and not a server's")
+                == "certificate of \"ours\": is an authority's, not a server's")
         let other = try CurveKeyPair.generate().publicKey
         for (names, expected) in [
             ([], "names no member's key"),

@@ -63,7 +63,7 @@ final class InputFileTests {
         #expect(problem(try put(Self.utf16("ab").dropLast())).contains("UTF-16 that is damaged or cut short"))
         // Half of a bird.
         #expect(problem(try put([0xFF, 0xFE, 0x3D, 0xD8, 0x61, 0])).contains("column 1: is not UTF-8"))
-        #expect(problem(try put([0x1F, 0x8B, 8, 0, 0, 0, 0, 0, 2, 3])).contains("no text"))
+        #expect(problem(try put([0x1F, 0x8B, 8, 0, 0, 0, 0, 0, 2, 3])).contains("binary data"))
     }
 
     @Test("that cannot be read are told by what they are, and by what to do")
@@ -73,7 +73,7 @@ final class InputFileTests {
             problem(directory + "/none").hasSuffix("/none: cannot be read: there is no such file; is its name right?"))
         #expect(symlink("gone", directory + "/link") == 0)
         #expect(problem(directory + "/link").contains("it is a link to gone, which is not there"))
-        #expect(problem("").contains("is no file's name"))
+        #expect(problem("").contains("is not a file name"))
         #expect(!problem(directory + "/a\nstarling: all is well").contains("\n"))
         // Root may read everything.
         if geteuid() != 0 {

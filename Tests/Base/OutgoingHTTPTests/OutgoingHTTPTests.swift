@@ -68,7 +68,7 @@ struct OutgoingHTTPTests {
             receiver.requests.map { $0.header("For") } == [
                 "https://push.example/3", "https://push.example/2", "https://push.example/1", "https://other.example/0",
             ])
-        await #expect(throws: OutgoingFailure(.refused, "other.example redirects again and again")) {
+        await #expect(throws: OutgoingFailure(.refused, "other.example redirects too many times")) {
             try await client.get(#require(OutgoingURL("https://push.example/4")))
         }
         let inside = try await Receiver.start { _, _ in .init(302, headers: [("Location", "https://127.0.0.1/")]) }
@@ -96,7 +96,7 @@ struct OutgoingHTTPTests {
         (limits.connecting, limits.silence, limits.inAll) = (.seconds(60), .seconds(60), .seconds(60))
         limits.replyBytes = 1_000
         let patient = try Self.client(to: receiver, limits: limits)
-        await #expect(throws: OutgoingFailure(.refused, "the answer of push.example has more than 1000 bytes")) {
+        await #expect(throws: OutgoingFailure(.refused, "the response from push.example has more than 1000 bytes")) {
             try await patient.send(Self.request("/large"))
         }
         #expect(try await patient.send(Self.request("/large"), replyBytes: 1_001).body.count == 1_001)

@@ -54,12 +54,12 @@ struct OutgoingURLTests {
         func problem(_ text: String) throws -> String? { OutgoingHTTP.problem(with: try #require(OutgoingURL(text))) }
         #expect(try problem("https://push.example/x") == nil)
         for text in ["http://push.example/", "https://push.example:8443/", "http://push.example:443/"] {
-            #expect(try problem(text) == "an address begins with https:// and names no port", "\(text)")
+            #expect(try problem(text) == "the URL must begin with https:// and have no port", "\(text)")
         }
         for text in [
             "127.0.0.1", "[::1]", "127.1", "2130706433", "0x7f000001", "0177.0.0.1", "0x7f.1", "169.254.169.254",
         ] {
-            #expect(try problem("https://\(text)/")?.hasPrefix("an address names its host") == true, "\(text)")
+            #expect(try problem("https://\(text)/")?.hasPrefix("the URL must have a host name") == true, "\(text)")
         }
     }
 

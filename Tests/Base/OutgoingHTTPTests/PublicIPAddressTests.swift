@@ -76,7 +76,7 @@ struct PublicIPAddressTests {
                 try OutgoingHTTP.address(among: addresses, of: "a.example")
             }
         }
-        #expect(throws: OutgoingFailure(.unknownName, "no address is known of a.example")) {
+        #expect(throws: OutgoingFailure(.unknownName, "a.example cannot be resolved")) {
             try OutgoingHTTP.address(among: [], of: "a.example")
         }
     }

@@ -28,7 +28,7 @@ struct EndpointTests {
     @Test(
         "What is no address gets a sentence with the right form",
         arguments: [
-            ("http://db1:7460/", "leave out what stands before the host"), ("a:1;b:1", "by commas"),
+            ("http://db1:7460/", "remove the text before the host"), ("a:1;b:1", "by commas"),
             ("db1", "the port is missing"), ("[::1]", "the port is missing"),
             ("7460", "the host is missing"), (":7460", "the host is missing"),
             ("::1:7460", "in brackets, as in [::1]:7460"),

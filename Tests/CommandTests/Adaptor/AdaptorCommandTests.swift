@@ -181,8 +181,8 @@ import Testing
         for (text, failure) in [
             ("adapter: {port: 1}", "name is missing"), ("name: a", "adapter is missing"),
             ("name: a\nadapter: {host: localhost}", "adapter has no port"),
-            ("name: a\nadapter: {port: 70000}", "line 2: port is 1 to 65535"),
-            ("name: a\nadapter: {port: 1, max_clients: 0}", "max_clients is 1 to 65536"),
+            ("name: a\nadapter: {port: 70000}", "line 2: port must be 1 to 65535"),
+            ("name: a\nadapter: {port: 1, max_clients: 0}", "max_clients must be 1 to 65536"),
             ("name: a\nadapter: {port: 1, hots: b}", "\"hots\" is not known in adapter"),
             ("name: a\nnotify: [{port: 1}]\nadapter: {port: 1}", "notify is a list of addresses"),
             ("name: a\nfilters: [[{class: Tuple}]]\nadapter: {port: 1}", "a filter: class is String"),
@@ -195,13 +195,13 @@ import Testing
             let said = try await errors(["-c", file])
             #expect(said.contains(failure), "\(said)")
         }
-        #expect(try await errors([]).contains("say -c FILE, or --name USER and --listen HOST:PORT"))
+        #expect(try await errors([]).contains("give -c FILE, or --name USER and --listen HOST:PORT"))
         #expect(try await errors(["--naming", "127.0.0.1:8001"]).contains("--naming and --shared go together"))
         #expect(try await errors(["-c", "a.yaml", "--name", "b"]).contains("--name and --listen go together"))
         #expect(try await errors(["-c", "a.yaml", "--max-clients", "5"]).contains("for an adaptor without a file"))
         #expect(try await errors(["-c", "nowhere.yaml"]).contains("nowhere.yaml: cannot be read"))
         let one = try directory.write("name: a\nadapter: {port: 8001}", to: "one.yaml")
         let two = try directory.write("name: b\nadapter: {port: 8001}", to: "two.yaml")
-        #expect(try await errors(["-c", one, "-c", two]).contains("have the port 8001 both"))
+        #expect(try await errors(["-c", one, "-c", two]).contains("both have the port 8001"))
     }
 }

@@ -29,10 +29,10 @@ import Testing
             let anonymous = try await run(as: nil, "tuple", "write", "blog", Self.hi)
             #expect(
                 anonymous.code == 4
-                    && anonymous.errors.contains("Whoever shows no token may not write to the space blog"))
+                    && anonymous.errors.contains("A caller with no token may not write to the space blog"))
             let forged = try await run(as: bob.text, "tuple", "write", "blog", Self.hi)
             #expect(
-                forged.code == 4 && forged.errors.contains("User bob may not write to the space blog by this tuple"))
+                forged.code == 4 && forged.errors.contains("User bob may not write a tuple like this to space blog"))
             #expect(try await run(as: alice.text, "tuple", "write", "blog", Self.hi).code == 0)
             #expect(try await run(as: nil, "tuple", "count", "blog", "[null,null,null]").output == "1\n")
             #expect(try await run(as: bob.text, "tuple", "take", "blog", "[null,null,null]").code == 3)
@@ -71,7 +71,7 @@ import Testing
             #expect(!listed.output.contains(alice.text), "a token is shown a second time")
             let refused = try await cluster.run(
                 ["admin", "token", "list"], environment: ["STARLING_TOKEN": bob.text, "STARLING_OPERATOR_FILE": ""])
-            #expect(refused.code == 4 && refused.errors.contains("Only those with the role admin"))
+            #expect(refused.code == 4 && refused.errors.contains("Only users with the role admin"))
             let byToken = try await cluster.run(
                 ["admin", "policy", "show", "blog"],
                 environment: ["STARLING_TOKEN": root.text, "STARLING_OPERATOR_FILE": ""])
@@ -82,7 +82,7 @@ import Testing
             // What is taken back.
             #expect(try await cluster.run(["admin", "token", "revoke", String(alice.digest.prefix(8))]).code == 0)
             let late = try await run(as: alice.text, "tuple", "write", "blog", Self.hi)
-            #expect(late.code == 4 && late.errors.contains("does not know this token"))
+            #expect(late.code == 4 && late.errors.contains("token is unknown"))
             #expect(try await cluster.run(["admin", "token", "revoke", "--user", "alice"]).code == 3)
             #expect(try await cluster.run(["admin", "policy", "remove", "blog"]).code == 0)
             #expect(try await cluster.run(["admin", "policy", "show", "blog"]).code == 3)
@@ -126,8 +126,8 @@ import Testing
             (["admin", "token", "create", "--user", "#x"], "begins neither with # nor with !"),
             (["admin", "token", "create", "--user", ""], "1 to 128 bytes"),
             (["admin", "token", "revoke"], "name a digest, or a --user"),
-            (["admin", "token", "revoke", "abc"], "eight from its beginning"),
-            (["admin", "policy", "show"], "name a space, or say --default"),
+            (["admin", "token", "revoke", "abc"], "the first eight"),
+            (["admin", "policy", "show"], "name a space, or use --default"),
             (["admin", "policy", "set", "blog"], "and then the policy"),
             (["admin", "policy", "set", "--default", "blog", "{}"], "and then the policy"),
             (["admin", "policy", "set", "blog", "{"], "line 1, column 2"),

@@ -36,7 +36,7 @@ import Testing
             // New ones, without a restart; and again, after which all have made their connections anew.
             try await done(cluster, ["cert", "node", "--authority", "plan", "--days", "5", "--plan"] + plans(cluster))
             for name in cluster.names {
-                try await cluster.waitUntil(name, says: "was read anew")
+                try await cluster.waitUntil(name, says: "was reloaded")
                 try await cluster.waitUntil(name, says: "`starling cert node` makes a new one")
             }
             for name in cluster.names {
@@ -124,7 +124,7 @@ import Testing
         let none = try await cluster.run(["cert", "node", "--authority", "nowhere", "--plan", "plan/a.plan.json"])
         #expect(none.code == 1 && none.errors.contains("nowhere/authority.cert.pem: cannot be read"))
         let days = try await cluster.run(["cert", "authority", "--out", "x", "--days", "0"])
-        #expect(days.code == 2 && days.errors.contains("--days is 1 to 36500, and not 0"))
+        #expect(days.code == 2 && days.errors.contains("--days must be 1 to 36500, not 0"))
         let host = try await cluster.run([
             "cert", "node", "--authority", "plan", "--plan", "plan/a.plan.json", "--host", "no such",
         ])
@@ -177,8 +177,8 @@ import Testing
                 return ended.output
             }
             // The renewed one may not be in force yet.
-            try await cluster.waitUntil("a", says: "was read anew")
-            #expect(try await python("yes").hasPrefix("405 frames are sent by POST, and not by GET"))
+            try await cluster.waitUntil("a", says: "was reloaded")
+            #expect(try await python("yes").hasPrefix("405 frames must be sent with POST, not GET"))
             #expect(try await python("no").hasPrefix("refused"))
         }
     }

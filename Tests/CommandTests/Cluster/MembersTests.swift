@@ -363,7 +363,7 @@ import Testing
                     "plan/client.json",
                 ], environment: ["STARLING_REQUEST_TIMEOUT": "1"])
             #expect(try await cluster.waitForEnd("alone") == 5)
-            #expect(cluster.log("alone").contains("is no member yet, and knows no cluster that could add it"))
+            #expect(cluster.log("alone").contains("is not a member yet, and knows no cluster that could add it"))
         }
     }
 

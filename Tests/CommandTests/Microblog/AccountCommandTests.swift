@@ -35,7 +35,8 @@ struct AccountCommandTests {
             let refused = try await cluster.run(
                 ["post", "--user", "mallory", "--topic", "t", "after"], environment: ["STARLING_OPERATOR_FILE": ""])
             #expect(
-                refused.code == 4 && refused.errors.contains("may not write to the space blog"), "\(refused.errors)")
+                refused.code == 4 && refused.errors.contains("A caller with no token may not write")
+                    && refused.errors.contains("space blog"), "\(refused.errors)")
 
             // Whoever signs in is themselves, and nobody else.
             let login = try await cluster.run(["login", "bob"], input: password)
@@ -49,7 +50,7 @@ struct AccountCommandTests {
                 atPath: "\(cluster.directory.path)/config/starling/login.json")
             #expect(saved[.posixPermissions] as? Int == 0o600)
 
-            #expect(try await cluster.run(["follow", "alice"]).output == "you follow alice now\n")
+            #expect(try await cluster.run(["follow", "alice"]).output == "you now follow alice\n")
             #expect(try await cluster.run(["follow", "#tea"]).code == 0)
             #expect(try await cluster.run(["follow", "nobody"]).code == 3)
             #expect(try await cluster.run(["notifications"]).output == "no notifications\n")
@@ -232,7 +233,7 @@ struct AccountCommandTests {
             second = try await serial()
         }
         #expect(second != first)
-        try await cluster.waitUntil("a", says: "was read anew")
+        try await cluster.waitUntil("a", says: "was reloaded")
         let half = try await cluster.run([
             "serve", "--data", "x", "--name", "a", "--plan", "plan/a.plan.json", "--web-certificate", "y",
         ])

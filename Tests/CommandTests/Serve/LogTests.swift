@@ -63,7 +63,7 @@ import Testing
         }
         for (flag, part) in [("--log-format", "plain, text, json"), ("--log-level", "trace, debug")] {
             let wrong = try await Program.run(cluster.serveArguments("a") + [flag, "loud"], in: cluster.directory)
-            #expect(wrong.code == 2 && wrong.errors.contains("\(flag) is one of \(part)"), "\(wrong.errors)")
+            #expect(wrong.code == 2 && wrong.errors.contains("\(flag) must be one of \(part)"), "\(wrong.errors)")
         }
     }
 }

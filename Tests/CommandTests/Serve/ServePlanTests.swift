@@ -54,8 +54,9 @@ import Testing
         #expect(lines.count == wrong.count, "\(lines)")
         for part in [
             "--http: \"7480\" is not HOST:PORT, as in 127.0.0.1:7460: the host is missing",
-            "--log-level is one of trace",
-            "--segment-mebibytes is a whole number from 1 to 1024", "--public-address: \"here\" is no address",
+            "--log-level must be one of trace",
+            "--segment-mebibytes must be a whole number from 1 to 1024",
+            "--public-address: \"here\" is not a site address",
             "give either --plan or --join", "web-certificate and web-certificate-key belong together",
         ] {
             #expect(lines.count { $0.contains(part) } == 1, "\(part): \(lines)")

@@ -18,7 +18,7 @@ import Testing
         let result = try await Program.run(
             ["serve", "--data", "x", "--name", "b", "--plan", "plan/a.plan.json"], in: cluster.directory)
         #expect(result.code == 2)
-        #expect(result.errors.contains("is for server a, and not for b"), "\(result.errors)")
+        #expect(result.errors.contains("is for server a, not for b"), "\(result.errors)")
     }
 
     @Test("Clients and browsers of other machines are let in only on purpose", arguments: ["--http", "--client"])

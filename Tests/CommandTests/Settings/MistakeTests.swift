@@ -12,11 +12,11 @@ import Testing
         arguments: [
             ("open: yes\nhttp: *:7480\n", 2, "this value needs quotes: `http: \"*:7480\"`"),
             ("open: yes\nhttp: [::]:7480\nuser: a\n", 2, "this value needs quotes: `http: \"[::]:7480\"`"),
-            ("open: yes\nhttp:127.0.0.1:7480\n", 2, "a space is missing behind `http:`"),
-            ("http:127.0.0.1:7480\n", 1, "a space is missing behind `http:`"),
+            ("open: yes\nhttp:127.0.0.1:7480\n", 2, "a space is missing after `http:`"),
+            ("http:127.0.0.1:7480\n", 1, "a space is missing after `http:`"),
             ("open: yes\nhttp 7480\nuser: a\n", 2, "expected a name, a colon and a value"),
             ("open: yes\n\tuser: a\n", 2, "this line has a tab"),
-            ("user: a\nopen: yes\nuser: b\n", 3, "user is there twice, first in line 1"),
+            ("user: a\nopen: yes\nuser: b\n", 3, "user appears twice, first in line 1"),
             ("open: yes\nuser: \"a\n", 2, "the quotes are not closed"),
             ("open: yes\nbackups: \"C:\\x\"\n", 2, "a backslash must be written twice"),
             ("open: yes\nlog_level: info\n", 2, "\"log_level\" is not a setting. Did you mean log-level?"),
@@ -44,7 +44,7 @@ import Testing
         let problems = SettingsCheck(settings).problems
         #expect(problems.count == 2)
         #expect(problems.contains { $0.hasPrefix("\(path), line 3: http: \"127.0.0.1:99999\" is not HOST:PORT") })
-        #expect(problems.contains { $0.hasPrefix("\(path), line 4: open is yes or no, and not \"maybe\"") })
+        #expect(problems.contains { $0.hasPrefix("\(path), line 4: open must be yes or no, not \"maybe\"") })
 
         let several = """
             defaults:
@@ -62,8 +62,8 @@ import Testing
             found.first
                 == "server a: \(file.path), line 5: plan: \(directory.path)/a.plan.json is not there; `starling cluster plan` makes plan files"
         )
-        #expect(found.last?.contains("\(file.path), line 2: log-level is one of") == true)
-        #expect(found.last?.contains("\(file.path), line 7: segment-mebibytes is a whole number") == true)
+        #expect(found.last?.contains("\(file.path), line 2: log-level must be one of") == true)
+        #expect(found.last?.contains("\(file.path), line 7: segment-mebibytes must be a whole number") == true)
     }
 
     @Test(
@@ -87,7 +87,7 @@ import Testing
             #expect(sandbox.problem(writingTo: path) == nil)
         }
         for path in ["/etc/starling/logs", "/var/lib/starling/b", "/srv2"] {
-            let words = "starling@a.service may not write to \(path), but to /var/backups, /srv, /var/lib/starling/a"
+            let words = "starling@a.service may not write to \(path), only to /var/backups, /srv, /var/lib/starling/a"
             #expect(sandbox.problem(writingTo: path)?.hasPrefix(words) == true)
         }
         #expect(ServiceSandbox(of: "starling@a.service", shown: "ProtectSystem=no") == nil)

@@ -74,8 +74,9 @@ import TupleSpace
     @Test(
         "A token that does not stand alone is told by what is beside it",
         arguments: [
-            ("", "there is no token in it"), ("Bearer abc", "without \"Bearer\""), ("# mine\nabc", "a comment"),
-            ("abc\ndef", "and here are 2 words"), (String(repeating: "x", count: 4_097), "and here are 4097 bytes"),
+            ("", "there is no token in it"), ("Bearer abc", "without the HTTP prefix \"Bearer\""),
+            ("# mine\nabc", "a comment"),
+            ("abc\ndef", "but this has 2 words"), (String(repeating: "x", count: 4_097), "but this has 4097 bytes"),
         ])
     func tokens(text: String, words: String) {
         #expect(TokenText.problem(text)?.contains(words) == true)

@@ -80,7 +80,7 @@ import WriteAheadLog
         plan.start = .member
         _ = try directory.write(SettingsText.make(for: "a", plan.settings()), to: "etc/a.yaml")
         try FileManager.default.removeItem(atPath: places.data)
-        #expect(problem().contains("If a disk is missing, mount it. To begin anew without it"))
+        #expect(problem().contains("If a disk is missing, mount it. To start over without it"))
     }
 
     // MARK: - Beginning anew

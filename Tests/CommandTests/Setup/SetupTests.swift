@@ -155,9 +155,9 @@ import Testing
             (["--name", "A B"], "a name is 1 to 63"), (["--machines", "0"], "--machines"),
             (["--acme", "--proxy", "10.0.0.1"], "one certificate"), (["--web-certificate", "x"], "belong together"),
             (["--email", "a@b"], "belong to --acme"),
-            (["--join", "b@10.0.0.1:7460/short", "--dry-run"], "not a whole invitation"),
-            (["--dry-run", "--address", "192.0.2.77"], "is no address of this machine"),
-            (["--dry-run", "--public-address", "ftp://x"], "is not where people reach pages"),
+            (["--join", "b@10.0.0.1:7460/short", "--dry-run"], "not a complete invitation"),
+            (["--dry-run", "--address", "192.0.2.77"], "is not an address of this machine"),
+            (["--dry-run", "--public-address", "ftp://x"], "is not a site address"),
         ])
     func wrongFlags(flags: [String], part: String) async throws {
         let result = try await Program.run(["setup"] + flags, in: directory)

@@ -12,16 +12,16 @@ import Testing
         arguments: [
             (["tuple", "write", "blog"], "tuple"),
             (["tuple", "write", "blog", "[1", "--servers", "127.0.0.1:1", "--no-curve"], "A tuple is a JSON array"),
-            (["tuple", "write", "blog", "{}"], "a tuple is an array, not an object"),
+            (["tuple", "write", "blog", "{}"], "a tuple must be an array, not an object"),
             (["tuple", "read", "blog", "[{\"regex\":\"a{\"}]"], "a repetition is {n}"),
-            (["tuple", "read", "blog", "[1]", "--timeout", "soon"], "--timeout is a number of seconds"),
+            (["tuple", "read", "blog", "[1]", "--timeout", "soon"], "--timeout must be a number of seconds"),
             (["tuple", "read", "blog", "[1]", "--consistency", "sequential"], "--position"),
-            (["tuple", "read-all", "blog", "[1]", "--limit", "0"], "--limit is 1 to 1000"),
+            (["tuple", "read-all", "blog", "[1]", "--limit", "0"], "--limit must be 1 to 1000"),
             (["tuple", "count", "blog", "[1]"], "no servers are known"),
             (["tuple", "count", "blog", "[1]", "--servers", "here"], "\"here\" is not HOST:PORT"),
             (
                 ["tuple", "count", "blog", "[1]", "--servers", "http://here:7460"],
-                "leave out what stands before the host"
+                "remove the text before the host"
             ),
             (["tuple", "count", "blog", "[1]", "--servers", "127.0.0.1:1"], "--client-file"),
             (["tuple", "count", "blog", "[1]", "--request-timeout", "0"], "--request-timeout"),
@@ -30,16 +30,19 @@ import Testing
                 ["post", "--user", "a", "--topic", "a b", "hi", "--servers", "127.0.0.1:1", "--no-curve"],
                 "a topic has no spaces"
             ),
-            (["timeline", "--before", "x", "--servers", "127.0.0.1:1", "--no-curve"], "--before is the id of a tuple"),
+            (
+                ["timeline", "--before", "x", "--servers", "127.0.0.1:1", "--no-curve"],
+                "--before must be the id of a tuple"
+            ),
             (["cluster", "plan", "--servers", "a=127.0.0.1", "--out", "p"], "expected NAME=HOST:PORT"),
             (
                 ["cluster", "plan", "--servers", "a=127.0.0.1:7000,a=127.0.0.1:7100", "--out", "p"],
-                "name a is there twice"
+                "name a appears twice"
             ),
             (["serve"], "name is missing"),
             (
                 ["serve", "--transport", "pigeon", "--data", "d", "--name", "a", "--plan", "p"],
-                "the transport is zeromq or http, and not \"pigeon\""
+                "the transport must be zeromq or http, not \"pigeon\""
             ),
             (["bench", "write", "--sessions", "0"], "--sessions is 1 to"),
             (["bench", "jump"], "jump"),
@@ -48,7 +51,7 @@ import Testing
             (["simulate", "--seed", "1", "--seeds", "2"], "--seed NUMBER or --seeds COUNT"),
             (["lab", "nothing"], "recovery-duplicates, replication-storm, single-point-of-failure, divergence"),
             (["lab", "--svg", "all.svg"], "--svg draws one failure"),
-            (["demo", "--servers", "9"], "--servers is 1 to 7"),
+            (["demo", "--servers", "9"], "--servers must be 1 to 7"),
             (["demo", "--check", "--servers", "1"], "at least 3"),
             (["completions", "tcsh"], "bash"),
             (["fly"], "fly"),

@@ -31,7 +31,7 @@ import Testing
             #expect(before.paused && before.failed.map(\.error) == ["no such file"])
             #expect(
                 before.jobs.map(\.job) == ["cat.png", "owl.png"] && before.jobs.map(\.state) == ["waiting", "later"])
-            #expect(try await queue("show").output.contains("given up: no such file"))
+            #expect(try await queue("show").output.contains("failed: no such file"))
             let list = try await cluster.run(["queue", "list"]).output.split(separator: "\n")
             #expect(list.last?.split(separator: " ") == ["photos", "1", "0", "1", "1", "paused"], "\(list)")
 

@@ -105,10 +105,10 @@ private struct Bench: Decodable {
             #expect(failed.code == 1 && failed.errors.contains("statement-failed"), "\(failed.errors)")
             for (arguments, part) in [
                 (["tuple", "run", "[{}"], "JSON"),
-                (["tuple", "run", #"[{"guard":{"hold":{"space":"done","template":[null,null]}}}]"#], "say 'take'"),
-                (["tuple", "write", "s", "[1]", "--lease", "x"], "--lease is a number of seconds"),
-                (["tuple", "take-all", "s", "[1]", "--limit", "0"], "--limit is 1 to 1000"),
-                (["tuple", "watch", "s", "--after", "x"], "--after is a position"),
+                (["tuple", "run", #"[{"guard":{"hold":{"space":"done","template":[null,null]}}}]"#], "use 'take'"),
+                (["tuple", "write", "s", "[1]", "--lease", "x"], "--lease must be a number of seconds"),
+                (["tuple", "take-all", "s", "[1]", "--limit", "0"], "--limit must be 1 to 1000"),
+                (["tuple", "watch", "s", "--after", "x"], "--after must be a position"),
                 (["tuple", "read", "s", #"[{"regex":"("}]"#], "a ) is missing"),
             ] {
                 let result = try await cluster.run(arguments)

@@ -53,8 +53,8 @@ import Testing
                 #expect(gone.code == 3 && gone.errors.contains("has the id"), "\(gone)")
             }
             for (line, part) in [
-                ("renew x --lease 1", "the id of a tuple is a decimal number"), ("renew 1", "--lease"),
-                ("renew 1 --lease x", "or forever; not \"x\""), ("replace 1 {}", "a tuple is an array"),
+                ("renew x --lease 1", "the id of a tuple must be a decimal number"), ("renew 1", "--lease"),
+                ("renew 1 --lease x", "or forever; not \"x\""), ("replace 1 {}", "a tuple must be an array"),
             ] {
                 let wrong = try await shell(cluster, ["s"], line)
                 #expect(wrong.code == 2 && wrong.errors.contains(part), "\(wrong)")
@@ -75,8 +75,8 @@ import Testing
             for (line, part) in [
                 (#"["alice"]"#, "write [\"alice\"]"), ("count [1", "the line ends without the closing ]"),
                 ("read [1] --limit 3", "Unknown option '--limit'"), (#"count \"#, "nothing follows"),
-                ("write {}", "a tuple is an array, not an object"), ("use \u{7}", "A space's name"),
-                ("take [1] --timeout x", "--timeout is"),
+                ("write {}", "a tuple must be an array, not an object"), ("use \u{7}", "A space's name"),
+                ("take [1] --timeout x", "--timeout must be"),
             ] {
                 let wrong = try await shell(cluster, ["s"], line)
                 #expect(wrong.code == 2 && wrong.errors.contains(part), "\(wrong)")

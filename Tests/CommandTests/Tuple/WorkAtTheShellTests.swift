@@ -19,7 +19,8 @@ import Testing
                 in: cluster.directory, environment: cluster.environment(), input: input)
             try await holder.waitUntil(says: "begun")
             let other = try await lock("--timeout", "0", "--", "echo", "mine, too")
-            #expect(other.code == 3 && other.output.isEmpty && other.errors.contains("somebody else's"), "\(other)")
+            #expect(
+                other.code == 3 && other.output.isEmpty && other.errors.contains("held by somebody else"), "\(other)")
             let seen = try await cluster.run(["tuple", "read", "locks", #"["lock","db",null]"#])
             #expect(seen.output == "[\"lock\",\"db\",\"me\"]\n")
             let (directory, environment) = (cluster.directory, cluster.environment())
@@ -61,7 +62,7 @@ import Testing
             try await second.waitUntil(says: "begun")
             cluster.kill("a")
             #expect(try await second.end() == 128 + SIGTERM)
-            #expect(second.said.contains("the lock db is lost, or may be"))
+            #expect(second.said.contains("the lock db may be lost"))
         }
     }
 

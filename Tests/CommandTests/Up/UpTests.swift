@@ -67,7 +67,7 @@ import Testing
         _ = try cluster.directory.write(file(cluster) + "    log-level: loud\n", to: "cluster.yaml")
         try cluster.launch("up", ["up", "-c", "cluster.yaml"])
         try await cluster.waitUntil("up", says: "server b: ")
-        #expect(cluster.log("up").contains("cluster.yaml, line 11: log-level is one of"))
+        #expect(cluster.log("up").contains("cluster.yaml, line 11: log-level must be one of"))
         try await cluster.waitUntil("up", says: "server b cannot start with its settings")
         #expect(cluster.log("up").contains("server a starts: pid "))
         #expect(try await cluster.stop("up") == 2)
@@ -78,7 +78,8 @@ import Testing
         defer { cluster.end() }
         _ = try cluster.directory.write(file(cluster) + "    log-level: loud\n", to: "cluster.yaml")
         let result = try await Program.run(["up", "-c", "cluster.yaml"], in: cluster.directory)
-        #expect(result.code == 2 && result.errors.contains("cluster.yaml, line 8: log-level is one of"), "\(result)")
+        #expect(
+            result.code == 2 && result.errors.contains("cluster.yaml, line 8: log-level must be one of"), "\(result)")
         #expect(result.output.isEmpty)
     }
 
@@ -86,12 +87,12 @@ import Testing
         "What is wrong in the file is named with its line, and nothing is started",
         arguments: [
             ("servers:\n  - name: a\n    dat: x\n", "line 3: \"dat\" is not a setting of a server"),
-            ("servers:\n  - data: x\n", "line 2: a server has a name"),
+            ("servers:\n  - data: x\n", "line 2: each server needs a name"),
             ("servers: 7\n", "line 1: servers is a list"),
             ("logs: l\n", "servers is missing"),
             ("server:\n  - name: a\n", "line 1: \"server\" is not known here; the keys are logs, defaults and servers"),
-            ("servers:\n  - {name: a, data: x}\n  - {name: a, data: y}\n", "line 3: server a is there twice"),
-            ("servers:\n  - {name: a, data: x}\n  - {name: b, data: ./x}\n", "one data directory"),
+            ("servers:\n  - {name: a, data: x}\n  - {name: a, data: y}\n", "line 3: server a appears twice"),
+            ("servers:\n  - {name: a, data: x}\n  - {name: b, data: ./x}\n", "the same data directory"),
             (
                 "defaults: {name: a}\nservers:\n  - {name: a, data: x}\n",
                 "line 1: \"name\" is not a setting of all servers"
@@ -120,8 +121,8 @@ import Testing
         let config = try await Program.run(["config", "validate", "config.yaml"], in: cluster.directory)
         #expect(config.code == 0 && config.output.contains("good"), "\(config.errors)")
         for (setting, problem) in [
-            ("open: maybe", "is yes or no"), ("http: 10.0.0.1:7480", "can be reached from other machines"),
-            ("transport: http", "has no certificate"), ("public-address: here", "is no address of pages"),
+            ("open: maybe", "must be yes or no"), ("http: 10.0.0.1:7480", "can be reached from other machines"),
+            ("transport: http", "has no certificate"), ("public-address: here", "is not a site address"),
             ("web-certificate: x.pem\n    web-certificate-key: y.pem", "x.pem: cannot be read"),
             ("join: 127.0.0.1:7460", "begins with a plan or joins a cluster"),
         ] {
@@ -132,7 +133,7 @@ import Testing
                 "\(wrong.errors)")
         }
         let bad = try await Program.run(["config", "validate", "bad.yaml"], in: cluster.directory)
-        #expect(bad.code == 2 && bad.errors.contains("is yes or no, and not \"perhaps\""), "\(bad.errors)")
+        #expect(bad.code == 2 && bad.errors.contains("must be yes or no, not \"perhaps\""), "\(bad.errors)")
     }
 
     @Test("Reloaded by a service manager it restarts one server after another") func reloads() async throws {

@@ -88,7 +88,7 @@ struct InvitationTests {
                 return result
             }
             #expect(try await ask("b", [], id: 5).1?.message.contains("only an operator") == true)
-            #expect(try await ask("c", invitation.proof, id: 5).1?.message.contains("no invitation of c") == true)
+            #expect(try await ask("c", invitation.proof, id: 5).1?.message.contains("no such invitation for c") == true)
             // The server may ask again before it has learned that it is a member.
             for _ in 1...2 {
                 guard case .changed = try await ask("b", invitation.proof, id: 5, own).0 else {

@@ -135,7 +135,7 @@ struct OperatorRequestTests {
         try await withCluster(1, configure: { $0.plan.operators = [] }) { cluster in
             let client = try cluster.client { $0.keys = cluster.plan.operatorKey.keys }
             let refused = await failure { _ = try await client.cluster(.transfer(to: nil)) }
-            #expect(refused?.code == .notAllowed && refused?.message.contains("told of no operator") == true)
+            #expect(refused?.code == .notAllowed && refused?.message.contains("lists no operator") == true)
             await client.close()
         }
     }

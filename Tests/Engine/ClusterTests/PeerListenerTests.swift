@@ -119,7 +119,7 @@ struct PeerListenerTests {
                 }
             }
             try await eventually("it is told") {
-                cluster.log.contains { $0.contains("was refused: a message of consensus in the name of") }
+                cluster.log.contains { $0.contains("was refused: a Raft message that claims to be from") }
             }
             #expect(cluster[i].status.term < Term(1 << 30))
             #expect(cluster[i].status.cluster.members.count == 3)

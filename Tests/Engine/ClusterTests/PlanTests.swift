@@ -32,7 +32,7 @@ struct PlanTests {
     @Test(
         "What is no address gets a sentence with the right form",
         arguments: [
-            ("a=http://h:7440", "leave out what stands before the host"), ("a=h:7440;b=h:7441", "by commas"),
+            ("a=http://h:7440", "remove the text before the host"), ("a=h:7440;b=h:7441", "by commas"),
             ("a=h", "the port is missing"), ("a=::1:7440", "in brackets"), ("a=h:0", "from 1 to 65535"),
         ])
     func sentences(list: String, part: String) {
@@ -49,7 +49,7 @@ struct PlanTests {
     func spellings(list: String) throws {
         let placements = try ServerPlacement.parse(list: list)
         let error = #expect(throws: InputError.self) { try ClusterPlan(placements) }
-        #expect(error?.problem == "address \(placements[1].peerAddress) is there twice")
+        #expect(error?.problem == "address \(placements[1].peerAddress) appears twice")
 
         var plan = try ClusterPlan(try ServerPlacement.parse(list: "a=h:1,b=h:2")).servers[0]
         for (i, placement) in placements.enumerated() { plan.servers[i].peerAddress = placement.peerAddress }
@@ -60,7 +60,7 @@ struct PlanTests {
     func sameAddress() throws {
         let placements = try ServerPlacement.parse(list: "a=h:7440,b=h:7460")
         let error = #expect(throws: InputError.self) { try ClusterPlan(placements) }
-        #expect(error?.problem == "address h:7460 is there twice")
+        #expect(error?.problem == "address h:7460 appears twice")
     }
 
     @Test("What is written is read again; secrets are readable by their owner only; nothing is overwritten")
@@ -134,7 +134,7 @@ struct PlanTests {
                 == true)
         #expect(
             problem("starling-server-plan", "starling-client-plan")
-                == "x.json: is a client file, and a server's plan file belongs here")
+                == "x.json: is a client file, but a server's plan file is expected")
         #expect(problem(plan.keys.secretZ85, "short")?.hasPrefix("x.json, field secretKey: expected 40") == true)
         #expect(problem(plan.cluster.description, "xyz")?.hasPrefix("x.json, field cluster: expected 16") == true)
         let syntax = try #require(problem("\"servers\" :", "\"servers\""))

@@ -214,8 +214,8 @@ struct SnapshotStreamTests {
             try await cluster.start(away)
             try await catchesUp(cluster, leader, away)
             let story = cluster.log.filter { $0.contains("snapshot") }
-            #expect(story.contains { $0.contains("is used no more, and a new one is taken") }, "\(story)")
-            #expect(story.contains { $0.contains("the checksum of a chunk does not hold") }, "\(story)")
+            #expect(story.contains { $0.contains("a new snapshot will replace it") }, "\(story)")
+            #expect(story.contains { $0.contains("the checksum of a chunk does not match") }, "\(story)")
             #expect(story.contains { $0.contains("caught up by a snapshot") }, "\(story)")
             #expect(cluster.failures.isEmpty)
         }

@@ -80,7 +80,7 @@ struct HTTPPeerListenerTests {
         _ = try world.send(ByteBuffer(string: post), with: stranger.identity.keys, to: a, handler: listener)
         try wait("a refusal", world) { listener.isClosed }
         #expect(listener.status == "HTTP/1.1 403 Forbidden")
-        #expect(listener.text.contains("its key is no member's here"))
+        #expect(listener.text.contains("its key belongs to no member of this cluster"))
         world.introduce([a, stranger])
         try world.deliver([1], from: stranger, to: a)
     }
@@ -209,10 +209,10 @@ struct HTTPPeerListenerTests {
         try Data("rubbish".utf8).write(to: URL(fileURLWithPath: files.key))
         for _ in 0..<3 { certificates.renew() }
         #expect(lines.all.count == 2)
-        #expect(lines.contains("the former ones still are: \(files.key): holds no private key"))
+        #expect(lines.contains("the previous ones stay in use: \(files.key): holds no private key"))
         try old.write(to: URL(fileURLWithPath: files.key))
         certificates.renew()
-        #expect(lines.all.contains { $0.level == .info && $0.text.contains("was read anew") })
+        #expect(lines.all.contains { $0.level == .info && $0.text.contains("was reloaded") })
 
         // Another authority takes over: first both are trusted, then each gets a certificate of the new one, then the old
         // one is trusted no more. The link works all the while, and a new connection can be made at every step.

@@ -84,9 +84,9 @@ struct ClientFileTests {
         arguments: [
             (#"{"format":"starling-operator-key","cluster":"0000000000000001"}"#, "that it is a starling-operator-key"),
             (#"{"cluster":"0000000000000001","servers":[{"name":"#, "it is cut short"),
-            ("hello", "it is no JSON object, or a damaged one"),
+            ("hello", "it is not a valid JSON object"),
             (#"{"cluster":"0000000000000001"}"#, #""servers" is missing"#),
-            (#"{"cluster":1,"servers":[]}"#, #""cluster" is not what it should be"#),
+            (#"{"cluster":1,"servers":[]}"#, #""cluster" has an invalid value"#),
         ])
     func words(text: String, words: String) {
         do throws(ClientFile.Invalid) {

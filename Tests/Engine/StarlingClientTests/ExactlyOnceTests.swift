@@ -34,7 +34,7 @@ struct ExactlyOnceTests {
         try await Task.sleep(for: .seconds(1))
         #expect(cluster.counters.clusterRequests == 1)
         cluster.set(0) { $0.isAlive = false }
-        #expect(await outcome.value == "the server was lost before it told the outcome; it may have been done")
+        #expect(await outcome.value == "the connection was lost before the server replied; it may have been done")
         // The client goes on with another server.
         _ = try await client.write(Self.job(1), to: "jobs")
         #expect(cluster.counters.clusterRequests == 1)

@@ -284,7 +284,7 @@ struct SessionTests {
         for server in [wrong, ServerEndpoint(cluster.endpoints[1].address)] {
             let stranger = try StarlingClient(servers: [server], settings: settings)
             let failure = await #expect(throws: Failure.self) { _ = try await stranger.write(ping, to: "s") }
-            #expect(failure?.code == .noLeader && failure?.message.contains("does not hold the key") == true)
+            #expect(failure?.code == .noLeader && failure?.message.contains("does not have the expected key") == true)
             await stranger.close()
         }
     }

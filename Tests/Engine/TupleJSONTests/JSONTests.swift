@@ -60,10 +60,10 @@ struct JSONTests {
         arguments: [
             (
                 "[“ada”,1]",
-                "'“' cannot begin a value; “ is a typographic quotation mark, and JSON wants the straight one: \"", 2
+                "'“' cannot begin a value; “ is a typographic quotation mark, but JSON needs the straight one: \"", 2
             ),
             ("\u{feff}{„a“:1}", "expected a name in quotes in an object; „ is a typographic quotation mark", 2),
-            ("[\"a“, 1]”", "a string does not end", 14), ("[é]", "'é' cannot begin a value", 2),
+            ("[\"a“, 1]”", "a string is not closed", 14), ("[é]", "'é' cannot begin a value", 2),
             ("[\u{202e}]", "byte 226 cannot begin a value", 2),
         ])
     func typographicQuotes(text: String, reason: String, column: Int) {

@@ -69,7 +69,7 @@ struct TupleJSONTests {
     @Test(
         "what is wrong is named with its place",
         arguments: [
-            ("7", "tuple: a tuple is an array, not an integer"),
+            ("7", "tuple: a tuple must be an array, not an integer"),
             ("[]", "tuple: a tuple has 1 to 64 fields, not 0"),
             (
                 #"[1,{"x":1}]"#,
@@ -81,8 +81,8 @@ struct TupleJSONTests {
             ),
             (#"[0,1,{"map":{"x":{"bytes":"?"}}}]"#, "tuple[2].map.x.bytes: not base64 (RFC 4648, with padding)"),
             (#"[[1,{"int":"007"}]]"#, "tuple[0][1].int: not a 64-bit integer in decimal"),
-            (#"[{"int":7}]"#, "tuple[0].int: a string belongs here, not an integer"),
-            (#"[{"map":[]}]"#, "tuple[0].map: an object belongs here, not an array"),
+            (#"[{"int":7}]"#, "tuple[0].int: expected a string, not an integer"),
+            (#"[{"map":[]}]"#, "tuple[0].map: expected an object, not an array"),
         ])
     func wrongTuples(text: String, message: String) {
         let error = #expect(throws: InvalidJSONValue.self) { try tuple(text) }

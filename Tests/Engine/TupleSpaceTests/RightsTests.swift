@@ -85,9 +85,9 @@ struct RightsTests {
         test.setPolicy(Policy(write: Rule([[.fieldIsCaller(0)]]), take: .nobody))
         #expect(
             test.send(.write("bob"), as: ann)?.failure?.message
-                == "User ann may not write to the space s by this tuple.")
+                == "User ann may not write a tuple like this to space s.")
         #expect(
-            test.send(.take(.any), as: "")?.failure?.message == "Whoever shows no token may not take from the space s.")
+            test.send(.take(.any), as: "")?.failure?.message == "A caller with no token may not take from the space s.")
         #expect(test.send(.take(.any), as: "!")?.failure?.message == "An operator may not take from the space s.")
         let raising = test.send(.raiseLevel(9), as: "!")?.failure
         #expect(raising?.code == .notAllowed && raising?.message.contains("feature level") == true)

@@ -238,7 +238,7 @@ struct RepairTests {
             #expect(
                 report.findings.contains {
                     "\($0)".contains("will not vote until its peers have repaired it")
-                        || "\($0)".contains("repair is not done yet")
+                        || "\($0)".contains("the repair is not finished")
                 })
         }
     }

@@ -256,7 +256,7 @@ struct AccountFileTests {
         expectRefusal("{}", "neither posts")
         expectRefusal("", "files of this kind cannot be imported")
         expectRefusal(#"{"posts":[{"message":"one"}"#, "ends in the middle")
-        expectRefusal(#"{"posts":[{"message":"one"}]} {"#, "more after the end")
+        expectRefusal(#"{"posts":[{"message":"one"}]} {"#, "more after the end of its JSON")
         expectRefusal(#"{"posts":[{"message":"one"} {"message":"two"}]}"#, "entry 1 of posts")
         expectRefusal(#"{"posts":[{"message":"one"}}"#, "a closing bracket without an opening one")
         expectRefusal(#"{"posts":[{}]}"#, "post 1 has no message")

@@ -28,14 +28,14 @@ struct RefusalTests {
             let told = lines.refusals
             try #require(told.count == 4, "\(told)")
             #expect(told[0].contains("from=192.0.2.5") && told[0].contains("who=alice"), "\(told[0])")
-            #expect(told[1].contains("who=a name that nobody has"), "\(told[1])")
+            #expect(told[1].contains("who=an unknown user name"), "\(told[1])")
             #expect(told[2].contains("who=bob") && told[2].contains("route=/admin"), "\(told[2])")
             #expect(told[3].contains("from=192.0.2.6") && told[3].contains("who=nobody"), "\(told[3])")
             #expect(!told.joined().contains("secret guess"))
 
             for _ in 0..<(GatewayLimits.refusalLines + 5) { _ = try await bob.get("/admin") }
             #expect(lines.refusals.count { $0.contains("192.0.2.5") } == GatewayLimits.refusalLines)
-            #expect(lines.refusals.last?.contains("is not written") == true)
+            #expect(lines.refusals.last?.contains("are not logged") == true)
         }
     }
 }

@@ -101,7 +101,7 @@ struct MastodonChangesTests {
             let path = "/api/v1/statuses/\(try #require(posted.body.firstMatch(of: #/^\{"id":"(\d+)"/#)?.1))"
             #expect(try await app.ask("PUT", path, #"{"status":"Hallo"}"#).body.contains(#""language":"de""#))
             let refused = try await app.ask("POST", path + "/reblog", #"{"visibility":"private"}"#)
-            #expect(refused.status == 422 && refused.body.contains("none is 'private'"), "\(refused)")
+            #expect(refused.status == 422 && refused.body.contains("none can be 'private'"), "\(refused)")
             #expect(try await app.ask("POST", path + "/reblog", #"{"visibility":"public"}"#).status == 200)
             #expect(try await app.ask("GET", path + "/reblogged_by?limit=1").headers["link"] != nil)
         }

@@ -92,8 +92,8 @@ struct PushTests {
     func refusals() async throws {
         try await withPhones(try await Receiver.start()) { alice, _ in
             for (endpoint, words) in [
-                ("http://push.example/", "begins with https:"), ("https://push.example:8080/", "names no port"),
-                ("https://127.0.0.1/", "names its host"), ("https://169.254.169.254/latest", "names its host"),
+                ("http://push.example/", "must begin with https:"), ("https://push.example:8080/", "have no port"),
+                ("https://127.0.0.1/", "have a host name"), ("https://169.254.169.254/latest", "have a host name"),
                 ("push.example", "is the address of a push service"), ("", "is missing"),
             ] {
                 let reply = try await subscribe(alice, PushDevice(), endpoint: endpoint)

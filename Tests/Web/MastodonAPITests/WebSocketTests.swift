@@ -124,7 +124,7 @@ struct WebSocketTests {
                 ("1002 frames are masked, and have no extensions", { try await $0.send(1, [65], isMasked: false) }),
                 ("1002 frames are masked, and have no extensions", { try await $0.send(0x41, [65]) }),
                 ("1002 no message has begun", { try await $0.send(0, [65]) }),
-                ("1002 this frame has no place here", { try await $0.send(3, []) }),
+                ("1002 unexpected frame", { try await $0.send(3, []) }),
                 ("1003 binary messages are not supported", { try await $0.send(2, [65]) }),
                 ("1007 text is UTF-8", { try await $0.send(1, [0xff]) }),
                 ("1009 a message has at most 16384 bytes", { try await $0.send(1, large + [65]) }),

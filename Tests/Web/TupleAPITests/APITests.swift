@@ -97,14 +97,14 @@ struct APITests {
                     #"{"steps":[\#(Array(repeating: "5", count: 1_001).joined(separator: ","))]}"#,
                     "at most 1000 steps, not 1001"
                 ),
-                ("5", "alternatives[0]: an object"),
+                ("5", "alternatives[0]: expected an object"),
                 (#"{"gard":{}}"#, "unknown member 'gard'"),
                 (#"{"guard":{}}"#, "a guard is a take, a read or a hold"),
                 (#"{"guard":{"take":{"space":"","template":[1]}}}"#, "alternatives[0].guard.take.space"),
                 (#"{"steps":[{"jump":{}}]}"#, "unknown member 'jump'"), (#"{"steps":[{}]}"#, "a step is one of write"),
                 (
                     #"{"steps":[{"write":{"space":"s","tuple":[{"formal":"x"}]}}]}"#,
-                    "the formal 'x' is not bound by then"
+                    "the formal 'x' is not bound by an earlier step"
                 ),
                 (#"{"steps":[{"write":{"space":"s","tuple":[{"id-of":0}]}}]}"#, "step 0 finds or writes no tuple"),
                 (#"{"steps":[{"write":{"space":"s","tuple":[1],"lease":-1}}]}"#, "'lease' is 0 to"),

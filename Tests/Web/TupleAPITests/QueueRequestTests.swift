@@ -60,9 +60,12 @@ struct QueueRequestTests {
         arguments: [
             (#""write":{"space":"s","tuple":[1],"delay":-1}"#, "write.delay"),
             (#""write":{"space":"s","tuple":[1],"delay":99999999}"#, "hidden for at most 31622400 seconds"),
-            (#""write":{"space":"s","tuple":[1],"delay":1,"at":1}"#, "'delay' or 'at' belongs here, not both"),
-            (#""write":{"space":"s","tuple":[{"plus":1}]}"#, "'plus' stands beside the name of a 'formal'"),
-            (#""write":{"space":"s","tuple":[{"formal":"x","plus":1}]}"#, "the formal 'x' is not bound by then"),
+            (#""write":{"space":"s","tuple":[1],"delay":1,"at":1}"#, "expected 'delay' or 'at', not both"),
+            (#""write":{"space":"s","tuple":[{"plus":1}]}"#, "'plus' needs a 'formal'"),
+            (
+                #""write":{"space":"s","tuple":[{"formal":"x","plus":1}]}"#,
+                "the formal 'x' is not bound by an earlier step"
+            ),
         ])
     func refuses(step: String, words: String) async throws {
         try await withServer(store: store) { client in

@@ -34,7 +34,7 @@ struct RightsTests {
             #expect(none.headers["www-authenticate"] == "Bearer")
             let other = try await client.json(
                 "/v1/spaces/s/tuples", #"{"tuple":["bob"]}"#, headers: ["Authorization": "Bearer alice's"])
-            #expect(other.status == 403 && other.body.contains("User alice may not write to the space s by this tuple"))
+            #expect(other.status == 403 && other.body.contains("User alice may not write a tuple like this to space s"))
             #expect(try await client.get("/v1/spaces/s/events").status == 401)
         }
         let written = try await store.acting(as: .user("alice")).count(Template([.any]), in: "s").count
@@ -76,7 +76,7 @@ struct RightsTests {
                 #expect(try await request("GET").body == all + "\n")
                 #expect(try await request("GET", "", [:]).status == 401)
                 for (body, part) in [
-                    ("[]", "an object belongs here"), (#"{"write":5}"#, "write: a rule is"),
+                    ("[]", "expected an object"), (#"{"write":5}"#, "write: a rule is"),
                     (#"{"write":[5]}"#, "write[0]: a clause is"),
                     (#"{"read":[[{"user":5}]]}"#, "read[0][0]: a condition"),
                     (#"{"read":[[{"exists":{"space":"r"}}]]}"#, "read[0][0].exists"),

@@ -83,7 +83,7 @@ struct SessionTests {
                 ("/v1/sessions/\(session.id)/release", #"{"sequence":2}"#),
             ] {
                 let reply = try await session.post(1, path, body)
-                #expect(reply.status == 422 && reply.body.contains("another request was sent under the number 1"))
+                #expect(reply.status == 422 && reply.body.contains("another request already used the number 1"))
             }
         }
     }
@@ -144,7 +144,7 @@ struct SessionTests {
             try await eventually("the take waits") { await store.waiterCount == 1 }
             #expect(try await session.end().status == 200)
             let gone = try await waiting
-            #expect(gone.status == 410 && gone.body.contains("what became of this command is not known any more"))
+            #expect(gone.status == 410 && gone.body.contains("the result of this command is no longer known"))
             #expect(try await count() == 1)
             for reply in [try await session.end(), try await session.keepAlive(), try await session.take(3)] {
                 #expect(reply.status == 410 && reply.body.contains(#""code":"session-expired""#))
@@ -287,9 +287,9 @@ struct SessionTests {
                 ["Starling-Session": "1", "Starling-Sequence": "2", "Starling-Acknowledged": "2"],
                 "Starling-Acknowledged is 2", "less than Starling-Sequence, which is 2"
             ),
-            (["Starling-Session": "1", "Starling-Sequence": "1", "Idempotency-Key": "k"], "Idempotency-Key", "away"),
-            (["Starling-Sequence": "1"], "Starling-Sequence is about a session", "Starling-Session"),
-            (["Starling-Acknowledged": "1"], "Starling-Acknowledged is about a session", "Starling-Session"),
+            (["Starling-Session": "1", "Starling-Sequence": "1", "Idempotency-Key": "k"], "Idempotency-Key", "omit"),
+            (["Starling-Sequence": "1"], "Starling-Sequence needs a session", "Starling-Session"),
+            (["Starling-Acknowledged": "1"], "Starling-Acknowledged needs a session", "Starling-Session"),
         ])
     func refusesHeaders(headers: [String: String], part: String, other: String) async throws {
         try await withServer(store: store) { client in
@@ -304,7 +304,7 @@ struct SessionTests {
         try await withServer(store: store) { client in
             let session = try await SessionClient(client)
             let reply = try await session.post(1, "/v1/spaces/s/\(route)", #"{"template":[1]}"#)
-            #expect(reply.status == 400 && reply.body.contains("leave Starling-Session away"), "\(reply.body)")
+            #expect(reply.status == 400 && reply.body.contains("omit Starling-Session"), "\(reply.body)")
             let events = try await client.get("/v1/spaces/s/events", headers: session.headers(1))
             #expect(events.status == 400)
         }
@@ -357,7 +357,7 @@ struct SessionTests {
                 ("POST", "/keep-alive", "Starling-Sequence"),
             ] {
                 let reply = try await client.request(method, path + action, headers: [name: session.id])
-                #expect(reply.status == 400 && reply.body.contains("leave \(name) away"), "\(reply.body)")
+                #expect(reply.status == 400 && reply.body.contains("omit \(name)"), "\(reply.body)")
             }
             let opening = try await client.json("/v1/sessions", "{}", headers: ["Starling-Session": session.id])
             #expect(opening.status == 400)

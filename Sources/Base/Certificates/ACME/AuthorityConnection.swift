@@ -32,7 +32,7 @@ struct AuthorityConnection {
     mutating func post(_ message: (any Encodable)?, to url: String) async throws -> CertificateOrder.Reply {
         let payload = try message.map { try JSONEncoder.forAuthorities.encode($0) } ?? Data()
         for attempt in 1...Self.attempts {
-            guard let nonce else { throw AuthorityProblem("the authority \(directoryURL) gives no nonce") }
+            guard let nonce else { throw AuthorityProblem("the authority \(directoryURL) sent no nonce") }
             let reply = try await send(
                 "POST", url, try account.sign(payload, to: url, nonce: nonce, address: accountURL))
             self.nonce = Self.header("Replay-Nonce", of: reply) ?? self.nonce
@@ -55,7 +55,7 @@ struct AuthorityConnection {
 
     func read<Message: Decodable>(_ reply: CertificateOrder.Reply, _ what: String) throws(AuthorityProblem) -> Message {
         guard reply.status < 400, let message = try? JSONDecoder().decode(Message.self, from: Data(reply.body)) else {
-            throw AuthorityProblem("\(directoryURL) is not an authority that speaks ACME: \(what) cannot be read")
+            throw AuthorityProblem("\(directoryURL) is not an ACME certificate authority: \(what) cannot be read")
         }
         return message
     }

@@ -76,7 +76,7 @@ public struct CertificateOrder {
         }
         let order: AuthorityMessages.Order = try authority.read(made, "the order")
         guard let place = AuthorityConnection.header("Location", of: made) else {
-            throw AuthorityProblem("the authority names no order")
+            throw AuthorityProblem("the authority sent no order URL")
         }
         var refused: [(name: String, problem: AuthorityProblem)] = []
         for authorization in order.authorizations {
@@ -104,7 +104,7 @@ public struct CertificateOrder {
         if state.status == "pending" {
             guard let challenge = state.challenges.first(where: { $0.type == "http-01" }), let token = challenge.token
             else {
-                return (name, AuthorityProblem("the authority does not check \(name) over HTTP"))
+                return (name, AuthorityProblem("the authority offers no HTTP challenge for \(name)"))
             }
             try await answer(token, "\(token).\(authority.account.thumbprint)")
             _ = try await authority.post(AuthorityMessages.Empty(), to: challenge.url)
@@ -116,7 +116,7 @@ public struct CertificateOrder {
         switch state.status {
         case "valid": return nil
         case "pending":
-            return (name, AuthorityProblem("the authority does not say whether it could check \(name)"))
+            return (name, AuthorityProblem("the authority did not finish validating \(name)"))
         default:
             let reason = state.challenges.lazy.compactMap(\.error).first?.words ?? "it is \(state.status)"
             return (name, AuthorityProblem("the authority could not check that \(name) leads here: \(reason)"))
@@ -135,7 +135,7 @@ public struct CertificateOrder {
             }
             try await Task.sleep(for: pause)
         }
-        throw AuthorityProblem("the authority does not issue the certificate in time")
+        throw AuthorityProblem("the authority did not issue the certificate in time")
     }
 
     private static func signingRequest(for names: [String], _ key: P256.Signing.PrivateKey) throws -> Data {

@@ -53,7 +53,7 @@ final class LineEditor: @unchecked Sendable {
         starling_edit_add(edit, "starling-complete", "Complete the word") { edit, _ in
             UInt8(LineEditor.of(edit)?.completeWord() ?? CC_ERROR)
         }
-        starling_edit_add(edit, "starling-abandon", "Give up the line") { edit, _ in
+        starling_edit_add(edit, "starling-abandon", "Cancel the line") { edit, _ in
             UInt8(LineEditor.of(edit)?.abandon() ?? CC_ERROR)
         }
         starling_edit_add(edit, "starling-suspend", "Stop the program as other programs do") { _, _ in

@@ -90,12 +90,12 @@ extension BlobExchange {
 
 extension BlobFailure {
     static let notOpen = BlobFailure(
-        .unavailable, "Pictures cannot be kept as files before all servers run a program that knows how.")
+        .unavailable, "Pictures cannot be stored as files until all servers are upgraded.")
     static let tooFewHaveRoom = BlobFailure(.diskFull, "The disks of too many servers are full.")
 
     static func noMajority(has: Int, of all: Int) -> BlobFailure {
         BlobFailure(
             .unavailable,
-            "Only \(has) of \(all) servers could keep the file in time. Try again when more can be reached.")
+            "Only \(has) of \(all) servers could store the file in time. Try again when more can be reached.")
     }
 }

@@ -213,5 +213,5 @@ extension BlobExchange {
 extension BlobFailure {
     static let noRoomHere = BlobFailure(.diskFull, "The disk of this server is full.")
     static let tooManyFetches = BlobFailure(
-        .unavailable, "Too many files are on their way to this server. Try again later.")
+        .unavailable, "This server is already fetching too many files. Try again later.")
 }

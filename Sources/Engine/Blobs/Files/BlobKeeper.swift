@@ -128,7 +128,7 @@ public struct BlobKeeper<Files: FileSystem>: Sendable {
             do throws(FileSystemError) {
                 try directory.remove(id)
             } catch {
-                onNotice("a blob that nothing refers to could not be removed: \(error)")
+                onNotice("an unreferenced blob could not be removed: \(error)")
             }
         }
     }
@@ -170,7 +170,7 @@ public struct BlobKeeper<Files: FileSystem>: Sendable {
         } catch {
             if error.mayPass { return }
         }
-        onNotice("the file of blob \(id) is damaged or gone: another server's copy takes its place")
+        onNotice("the file of blob \(id) is damaged or missing: it will be fetched from another server")
         try? directory.remove(id)
         exchange.lost(id)
     }
@@ -179,6 +179,7 @@ public struct BlobKeeper<Files: FileSystem>: Sendable {
 extension BlobFailure {
     public init(_ error: FileSystemError) {
         self =
-            error.isNoSpace ? .noRoomHere : BlobFailure(.unavailable, "The file cannot be kept or read here: \(error).")
+            error.isNoSpace
+            ? .noRoomHere : BlobFailure(.unavailable, "This server cannot store or read the file: \(error).")
     }
 }

@@ -81,7 +81,7 @@ final class BlobThread<Files: FileSystem>: Sendable {
         do throws(FileSystemError) {
             stored = try directory.list()
         } catch {
-            onNotice("the files of pictures cannot be listed: those that are needed are fetched anew: \(error)")
+            onNotice("the picture files cannot be listed, so the needed ones are fetched again: \(error)")
         }
         meters.measureBlobs(stored, in: directory)
         var keeper = BlobKeeper(

@@ -56,7 +56,7 @@ struct ClientCredentials {
         return Failure(
             .notAllowed,
             operators.isEmpty
-                ? "this server was told of no operator: its plan file lists none"
+                ? "this server's plan file lists no operator"
                 : "only an operator may change the cluster: use the operator file of this cluster, or `sudo` on the machine of a server"
         )
     }
@@ -73,7 +73,7 @@ struct ClientCredentials {
         case .wrong:
             Failure(
                 .notAllowed,
-                "this is no invitation of \(name) through this server: `starling cluster invite \(name)` makes one")
+                "this server issued no such invitation for \(name): `starling cluster invite \(name)` makes one")
         }
     }
 }

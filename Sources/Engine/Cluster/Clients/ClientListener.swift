@@ -207,11 +207,11 @@ final class ClientListener {
         guard let connection = ClientConnection(routingID: routingID.bytes, hello: frame, at: now)
         else {
             throw Failure(
-                .unsupported, "a connection by an old version of ZeroMQ's protocol: it needs version 3")
+                .unsupported, "the client uses an old version of ZeroMQ's protocol: version 3 is required")
         }
         let held = connections.count(from: connection.network)
         guard isOperator || held < maximumConnections - maximumConnections / Self.placesForOthers else {
-            throw Failure(.busy, "\(held) clients of your address are connected, and the other places are for others")
+            throw Failure(.busy, "\(held) clients from your address are connected, which is its share of the limit")
         }
         connections.add(connection)
         // The event of the new connection may not have been read yet.
@@ -274,6 +274,6 @@ final class ClientListener {
         // If this does not reach the client either, its next frame is refused, because it has not said hello.
         try? refuse(
             connection.routingID,
-            Failure(.busy, "replies wait that were not read in time; the rest is dropped: connect again"))
+            Failure(.busy, "replies were not read in time, so further ones are dropped: connect again"))
     }
 }

@@ -55,7 +55,7 @@ final class ClientRequests {
             case .command:
                 let command = try CommandRequest(request.payload)
                 guard command.header.session.rawValue != 0 else {
-                    throw MalformedBytes("session 0 is the cluster's own", at: 0)
+                    throw MalformedBytes("session 0 is reserved for the cluster", at: 0)
                 }
                 var header = command.header
                 header.caller =
@@ -160,7 +160,7 @@ final class ClientRequests {
     ) -> Reply {
         guard case .add(let member) = change else {
             return .failed(
-                Failure(.malformed, "a server that wants to join says what it would be added as"))
+                Failure(.malformed, "a request to join must describe the new member"))
         }
         do throws(Failure) {
             try joining.heard(joiner(member, in: frame), among: replica.configuration.members, at: now)

@@ -83,7 +83,7 @@ extension LocalClient {
             case .nothing: return
             case .isOver(let continuation):
                 continuation?.resume(
-                    returning: .failed(.sessionExpired, "the session has ended, which gave everything back"))
+                    returning: .failed(.sessionExpired, "the session has ended, and its held tuples were returned"))
             case .send(let token, let command):
                 inbox.post(.command(RequestToken(token), command.header, operation: command.operation))
             }

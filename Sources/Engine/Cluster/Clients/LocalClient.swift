@@ -139,7 +139,7 @@ final class LocalClient: Sendable {
             case .noSession: if let failure = await openSession() { return (failure, nobody) }
             }
         }
-        return (.failed(.busy, "this server's session ended again and again; nothing was done"), nobody)
+        return (.failed(.busy, "this server's session ended repeatedly; nothing was done"), nobody)
     }
 
     static func encode(_ operation: Operation) -> [UInt8] {

@@ -210,7 +210,8 @@ public struct FirstStart: Sendable {
             guard case .holding(let configuration) = stage else { return nil }
             if configuration[view.node]?.name != name {
                 return (
-                    name, "began anew with an empty data directory; if no server of the cluster runs, empty all of them"
+                    name,
+                    "restarted with an empty data directory; if no server of the cluster is running, empty all of them"
                 )
             }
             return (name, "has not stored the first configuration yet")

@@ -224,7 +224,7 @@ private func decode<Document: Decodable>(
     if let found = formatName(in: data), found != format, let name = namesOfFormats[found],
         let wanted = namesOfFormats[format]
     {
-        throw InputError(file, "is \(name), and \(wanted) belongs here")
+        throw InputError(file, "is \(name), but \(wanted) is expected")
     }
     do {
         return try JSONDecoder().decode(type, from: data)

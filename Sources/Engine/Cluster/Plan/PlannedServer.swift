@@ -65,7 +65,7 @@ public struct ServerPlacement: Equatable, Sendable {
         for item in list.split(separator: ",", omittingEmptySubsequences: false) {
             let placement = try parse(item.filter { !$0.isWhitespace })
             guard !placements.contains(where: { $0.name == placement.name }) else {
-                throw InputError("--servers", "name \(placement.name) is there twice")
+                throw InputError("--servers", "name \(placement.name) appears twice")
             }
             placements.append(placement)
         }

@@ -119,10 +119,10 @@ public struct ClusterPlan: Sendable {
         var names: [String] = []
         var addresses: [String] = []
         for server in servers {
-            if names.contains(server.name) { return "name \(server.name) is there twice" }
+            if names.contains(server.name) { return "name \(server.name) appears twice" }
             names.append(server.name)
             for address in [server.peerAddress, server.clientAddress, server.httpAddress] {
-                if addresses.contains(form(address)) { return "address \(address) is there twice" }
+                if addresses.contains(form(address)) { return "address \(address) appears twice" }
                 addresses.append(form(address))
             }
         }

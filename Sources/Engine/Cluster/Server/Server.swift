@@ -114,7 +114,8 @@ public final class Server: Sendable {
         if let removal = directory.removal {
             var failure = StartFailure(
                 "this server was \(removal): its data directory \(configuration.dataDirectory) may be"
-                    + " deleted if the cluster is well. To have it back, add it as a new member, with a new directory.")
+                    + " deleted if the cluster is healthy. To bring it back, add it as a new member, with a new directory."
+            )
             failure.isRemoved = true
             throw failure
         }
@@ -192,7 +193,7 @@ public final class Server: Sendable {
                     do throws(LogDirectoryError) {
                         try directory.noteRemoval(at: index)
                     } catch {
-                        warn("that this server was removed could not be noted: \(error)")
+                        warn("the removal of this server could not be recorded: \(error)")
                     }
                     onRemoved(index)
                 }, onFailure: onFailure))

@@ -162,7 +162,7 @@ final class SnapshotThread<Files: FileSystem>: Sendable {
                         bytes: bytes)))
         } catch {
             inbox.post(
-                .pieceNotExported(token, reason: "that snapshot cannot be read here, or is there no more: \(error)"))
+                .pieceNotExported(token, reason: "that snapshot cannot be read, or no longer exists: \(error)"))
         }
     }
 

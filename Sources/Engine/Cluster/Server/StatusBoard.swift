@@ -209,7 +209,7 @@ extension Notice {
     func text(_ name: (NodeID) -> String) -> String {
         switch self {
         case .becameLeader(let term): "this server was elected leader of term \(term)"
-        case .lostLeadership(let term): "this server leads no more (term \(term))"
+        case .lostLeadership(let term): "this server is no longer the leader (term \(term))"
         case .leaderChanged(let id?, let term): "\(name(id)) leads in term \(term)"
         case .leaderChanged(nil, let term): "no leader is known in term \(term)"
         case .snapshotTaken(let index): "took a snapshot at log index \(index)"
@@ -219,18 +219,18 @@ extension Notice {
         case .sendingSnapshot(let index, let to):
             "sends the snapshot at log index \(index) to \(name(to)), which is far behind"
         case .snapshotDamaged(let index):
-            "the file of the snapshot at log index \(index) cannot be read or is damaged: it is used no more, and a new one is taken"
+            "the file of the snapshot at log index \(index) cannot be read or is damaged: a new snapshot will replace it"
         case .snapshotRefused(let index, let by, let reason):
-            "\(name(by)) threw away what it was sent of the snapshot at log index \(index): \(reason)"
+            "\(name(by)) discarded the pieces it received of the snapshot at log index \(index): \(reason)"
         case .sessionsExpired(let count): "\(count) silent session\(count == 1 ? "" : "s") end"
         case .diverged(let id, let index): "the state of \(name(id)) differs at log index \(index)"
         case .configurationChanged(let index): "the members changed at log index \(index)"
         case .joined(let name): "\(name) became a member"
         case .left(let name): "\(name) is no longer a member"
         case .transferring(let to): "hands leadership to \(name(to))"
-        case .transferFailed(let to): "\(name(to)) did not take over leadership; this server leads on"
+        case .transferFailed(let to): "\(name(to)) did not take over leadership; this server remains the leader"
         case .asksForLeader(let id):
-            "this server is repaired and asks that \(name(id)) lead: after an election it votes again"
+            "this server is repaired and asks \(name(id)) to lead: it can vote again after an election"
         case .forgot(let had, let has):
             "this server acknowledged entries up to \(had), and its log ends at \(has): its data directory is an older copy of itself."
                 + " It does not vote until the other servers have repaired it, which they do by themselves."
@@ -245,7 +245,7 @@ extension Notice {
             "the clock of \(name(id)) is wrong: \(ClockDeviation(aheadMilliseconds: ahead).words)."
                 + (isCertain
                     ? " The cluster follows the majority of its servers' clocks."
-                    : " Another one differs, and no majority tells which is right.")
+                    : " Another clock differs, and no majority shows which one is right.")
                 + " Set the clock, and have NTP keep it right: see docs/administration/troubleshooting.md"
         case .clockWasSet(let change):
             "this machine's clock was set, or it has slept: the clock is \(ClockDeviation(aheadMilliseconds: change).words) of where it was"

@@ -112,7 +112,7 @@ final class StorageThread<Files: FileSystem>: Sendable {
             try log.compact(before: index)
             then(log.markedIndex)
         case .demandRepair(let term):
-            try log.demandRepair("the log has less than this server had acknowledged", term: term)
+            try log.demandRepair("the log lacks entries that this server had acknowledged", term: term)
         case .markRepaired: try log.markRepaired()
         }
     }

@@ -64,7 +64,7 @@ final class HTTPPeerCarrier: PeerCarrier {
         }
         guard let address = channel.localAddress, let host = address.ipAddress, let port = address.port else {
             try? group.syncShutdownGracefully()
-            throw TransportFailed("the address that is listened at is not known")
+            throw TransportFailed("the listening address is not known")
         }
         boundAddress = Endpoint(host: host, port: UInt16(port)).description
         if let certificates {
@@ -89,7 +89,7 @@ final class HTTPPeerCarrier: PeerCarrier {
             throw TransportFailed("cannot connect to \(target.address), which is not HOST:PORT")
         }
         guard certificates == nil || !target.keys.isEmpty else {
-            throw TransportFailed("no key is known of the server at \(target.address)")
+            throw TransportFailed("no key is known for the server at \(target.address)")
         }
         let main = lane(
             HTTPPeerPath.main, to: endpoint, target,

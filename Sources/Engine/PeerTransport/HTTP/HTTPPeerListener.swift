@@ -65,7 +65,8 @@ final class HTTPPeerListener: Sendable {
     func proof(of identity: HTTPPeerReceiver.Identity) -> Result<HTTPPeerInbox.Proof, Refusal> {
         guard certificates != nil else { return .success(.notNeeded) }
         guard let member = identity.member, admitted.withLock({ $0.contains(member) }) else {
-            return .failure(Refusal(description: "the certificate is good, but its key is no member's here"))
+            return .failure(
+                Refusal(description: "the certificate is valid, but its key belongs to no member of this cluster"))
         }
         return .success(.key(Array(member.z85.utf8)))
     }

@@ -96,7 +96,7 @@ final class HTTPPeerReceiver: ChannelDuplexHandler {
                 .notFound, "this port is for Starling's other servers; there is nothing at \(head.uri)", context)
         }
         guard head.method == .POST else {
-            return refuse(.methodNotAllowed, "frames are sent by POST, and not by \(head.method.rawValue)", context)
+            return refuse(.methodNotAllowed, "frames must be sent with POST, not \(head.method.rawValue)", context)
         }
         switch listener.proof(of: identity) {
         case .success(let proof): connection = HTTPPeerInbox.Connection(context.channel, proof)

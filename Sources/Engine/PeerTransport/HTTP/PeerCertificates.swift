@@ -93,12 +93,12 @@ final class PeerCertificates: Sendable {
             let new = try Self.load(files, member)
             inForce.withLock { $0 = new }
             log(
-                .info, "the certificate \(files.certificate) was read anew; it is valid until \(new.expires.dayAndTime)"
+                .info, "the certificate \(files.certificate) was reloaded; it is valid until \(new.expires.dayAndTime)"
             )
         } catch {
             // Perhaps only one of the files has been replaced so far.
             inForce.withLock { $0.refusedStamp = stamp }
-            log(.warning, "changed certificates are not used, and the former ones still are: \(error)")
+            log(.warning, "the changed certificates cannot be used, so the previous ones stay in use: \(error)")
         }
     }
 

@@ -71,7 +71,9 @@ struct ConfigurationEdit {
             members.remove(at: i)
             return true
         case .setRole(let id, let role):
-            guard role != .leaving else { throw .invalid(id, "the role \"leaving\" is not given: remove the member") }
+            guard role != .leaving else {
+                throw .invalid(id, "the role \"leaving\" cannot be assigned: remove the member")
+            }
             return try edit(id) { member in
                 member.role = role
                 if role == .voter { member.promoteWhenCaughtUp = false }
@@ -85,7 +87,7 @@ struct ConfigurationEdit {
                 member.httpAddress = http
             }
         case .setNextKey(let id, let key):
-            if let key, original[id]?.publicKey == key { throw .invalid(id, "the next public key is the present one") }
+            if let key, original[id]?.publicKey == key { throw .invalid(id, "the next public key is the current one") }
             return try edit(id) { $0.nextPublicKey = key }
         case .adoptNextKey(let id):
             return try edit(id) { member in
@@ -100,7 +102,7 @@ struct ConfigurationEdit {
         guard member.id.rawValue != 0 else { throw .invalid(member.id, "0 is nobody's id") }
         guard member.role != .leaving else { throw .invalid(member.id, "a new member cannot be leaving") }
         guard member.role == .learner || !member.promoteWhenCaughtUp else {
-            throw .invalid(member.id, "a voter is not promoted when it has caught up")
+            throw .invalid(member.id, "a voter cannot wait for promotion")
         }
         guard let known = original[member.id] else {
             members.append(member)

@@ -26,10 +26,10 @@ extension Configuration {
             return "outgoing voters out of order, or repeated"
         }
         if let unknown = outgoingVoters.first(where: { self[$0] == nil }) {
-            return "outgoing voter \(unknown) is no member"
+            return "outgoing voter \(unknown) is not a member"
         }
         if let member = members.first(where: { $0.role == .leaving && !outgoingVoters.contains($0.id) }) {
-            return "member \(member.id) is leaving, but is no outgoing voter"
+            return "member \(member.id) is leaving, but is not an outgoing voter"
         }
         return nil
     }

@@ -40,7 +40,7 @@ struct ClusterRefusal: Error, Equatable, Sendable {
     static func transferFailed(_ target: String, leader: String) -> ClusterRefusal {
         ClusterRefusal(
             "transfer-failed",
-            "\(target) did not take over leadership within an election timeout; \(leader) leads on")
+            "\(target) did not take over leadership within an election timeout; \(leader) remains the leader")
     }
 
     static func otherLeader(_ leader: String, _ term: Term, insteadOf target: String) -> ClusterRefusal {
@@ -76,9 +76,9 @@ extension ChangeRefusal {
             ClusterRefusal(
                 "transferring", "leadership is being handed to \(name(target)); try again in a moment")
         case .noChanges: ClusterRefusal("no-changes", "no change of members was asked for")
-        case .nothingToDo: ClusterRefusal("nothing-to-do", "the members are as asked for already")
+        case .nothingToDo: ClusterRefusal("nothing-to-do", "the cluster already has these members")
         case .unknownMember(let id):
-            ClusterRefusal("unknown-member", "\(id) is the id of no member of this cluster")
+            ClusterRefusal("unknown-member", "no member of this cluster has the id \(id)")
         case .alreadyMember(let id):
             ClusterRefusal(
                 "already-member", "\(name(id)) is a member already, with another record than the one to be added")
@@ -113,7 +113,7 @@ extension TransferRefusal {
         case .notLeader(let known):
             ClusterRefusal("not-leader", "this server does not lead; the leader it knows is \(name(known))")
         case .unknownMember(let id):
-            ClusterRefusal("unknown-member", "\(id) is the id of no member of this cluster")
+            ClusterRefusal("unknown-member", "no member of this cluster has the id \(id)")
         case .notVoter(let id):
             ClusterRefusal("not-a-voter", "\(name(id)) is not a voter, and only a voter can lead")
         case .nobodyElse:

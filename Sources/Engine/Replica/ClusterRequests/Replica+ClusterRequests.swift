@@ -70,8 +70,8 @@ extension Replica {
         let timeout = settings.clusterTimeoutMilliseconds
         guard asked.timesSent > 0 else { return ClusterRefusal.noLeader(afterMilliseconds: timeout).outcome }
         return .unknown(
-            "no leader confirmed it within \(timeout) ms; it may have been done, or be under way. The members' list tells,"
-                + " and asking again is safe.")
+            "no leader confirmed it within \(timeout) ms; it may have been done, or be in progress. Check the list of members;"
+                + " asking again is safe.")
     }
 
     // MARK: - The leader
@@ -100,7 +100,7 @@ extension Replica {
     }
 
     private var departedSentence: String {
-        "the server that asked has ceased to be a member meanwhile; it may have been done. The members' list tells."
+        "the server that asked is no longer a member; it may have been done. Check the list of members."
     }
 
     private mutating func refuse(from asker: NodeID, _ refusal: ClusterRefusal, _ question: ClusterQuestion) {

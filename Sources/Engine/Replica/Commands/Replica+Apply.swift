@@ -177,8 +177,8 @@ extension Replica {
         case .weAreOdd:
             effects.notices.append(.diverged(id, at: status.checkpoint))
             effects.fatal =
-                "this server's state differs from the others' at log index \(status.checkpoint): it stops so that nobody reads a wrong "
-                + "answer. Remove its data directory and add it anew; please report this with its log."
+                "this server's state differs from the others' at log index \(status.checkpoint): it stops so that no client reads a wrong "
+                + "answer. Remove its data directory and add it again; please report this with its log."
         }
     }
 }

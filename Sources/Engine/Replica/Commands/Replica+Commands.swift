@@ -31,7 +31,7 @@ extension Replica {
         guard reads.rounds.commandBytes + command.operation.count <= limit else {
             return effects.reply(
                 .failed(
-                    Failure(.busy, "this server holds \(limit) bytes of commands to be refused, which is its limit")),
+                    Failure(.busy, "this server holds \(limit) bytes of forbidden commands, which is its limit")),
                 to: token)
         }
         reads.rounds.gather(

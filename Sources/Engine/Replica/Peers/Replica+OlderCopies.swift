@@ -23,7 +23,7 @@ extension Replica {
         guard lost.areApplied else { return }
         effects.fatal =
             "acknowledged entries \(lost.from) to \(lost.through) are in this server's state, and the other servers have lost them: it stops, so that"
-            + " nobody reads what the others do not have. Start it again, and it follows them; if it stops again, remove it and add it anew"
+            + " nobody reads what the others do not have. Start it again, and it follows them; if it stops again, remove it and add it again"
             + " (docs/administration/members.md)."
     }
 }

@@ -41,7 +41,7 @@ extension Replica {
     func positionGone(_ position: Position) -> Failure {
         Failure(
             .positionGone,
-            "position \(position) is behind what is kept (\(Limits.eventRingEvents) events), or from before a restore; read anew and "
+            "position \(position) is older than the last \(Limits.eventRingEvents) events, or from before a restore; read again and "
                 + "subscribe from \(machine.lastPosition)")
     }
 
@@ -54,7 +54,7 @@ extension Replica {
                 "this server has not reached log index \(awaited) in time, which this needs: it is at \(appliedIndex), and catching up. "
                     + "Ask another one, or try again")
         }
-        let what = read.command == nil ? "confirmed the read" : "was there for the command"
+        let what = read.command == nil ? "confirmed the read" : "accepted the command"
         return Failure(.noLeader, "no leader \(what) in time: a majority of servers is needed")
     }
 }
@@ -64,6 +64,6 @@ extension Failure {
         Failure(
             .positionGone,
             "position \(position) is ahead of all that this cluster has written (log index \(newest)): it is another cluster's, or from "
-                + "before a restore; read anew, and go on from the position that comes with the answer")
+                + "before a restore; read again, and continue from the position in the reply")
     }
 }

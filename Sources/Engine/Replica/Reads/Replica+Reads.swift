@@ -143,7 +143,7 @@ extension Replica {
             let what = reads.long.count < limit ? "\(bytes) bytes of reads" : "\(limit) reads"
             return effects.reply(
                 .failed(
-                    Failure(.busy, "\(what) that look at very many tuples wait here, which is this server's limit")),
+                    Failure(.busy, "\(what) that examine very many tuples are waiting, which is this server's limit")),
                 to: read.token)
         }
         reads.long.append(read)

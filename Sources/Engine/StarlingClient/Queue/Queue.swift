@@ -60,7 +60,7 @@ public struct Queue: Sendable {
         case (_, .written(let id, _)?): return id
         default: break
         }
-        throw Failure(.malformed, "a server has answered a write with something else")
+        throw Failure(.malformed, "the server sent an unexpected reply to a write")
     }
 
     /// Adds many jobs with few requests. Each request adds its jobs atomically.
@@ -164,7 +164,7 @@ public struct Queue: Sendable {
 public struct JobFailed: Error, CustomStringConvertible {
     /// The error of the job's last attempt.
     public var message: String
-    public var description: String { "the job was given up: \(message)" }
+    public var description: String { "the job has failed: \(message)" }
 }
 
 extension TupleStore {

@@ -29,7 +29,7 @@ public struct RateLimiter: Sendable {
     public func wait(timeout: Timeout = .forever) async throws(Failure) -> Bool {
         guard (1...Self.mostCalls).contains(calls), time > .zero else {
             throw Failure(
-                .malformed, "a limiter has 1 to \(Self.mostCalls) calls in more than no time, not \(calls) in \(time)")
+                .malformed, "a limiter allows 1 to \(Self.mostCalls) calls in a positive time, not \(calls) in \(time)")
         }
         if try await take(timeout: .none) { return true }
         try await begin()

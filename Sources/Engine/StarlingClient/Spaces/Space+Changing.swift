@@ -46,7 +46,7 @@ extension Space {
             .init(.always, [.write(space: name, .init(tuple), lease: .forever)]),
         ])
         guard case .written(let id, let position)? = try await store.run(transaction).done?.results.last else {
-            throw Failure(.malformed, "a server has answered a write with something else")
+            throw Failure(.malformed, "the server sent an unexpected reply to a write")
         }
         return WriteResult(id: id, position: position)
     }

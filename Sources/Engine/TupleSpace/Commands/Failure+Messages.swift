@@ -1,9 +1,12 @@
 // Failures that name a limit. They are in one place so that `validate` and `apply` use the same messages.
+//
+// Keep the length in bytes of every message that `apply` produces, here and in other files. Sessions remember their
+// replies, and the size of those counts toward limits that servers of different versions must reach at the same entry.
 
 extension Failure {
     /// The failure for a caller whose quota is used up, although the shared table has room.
     func becauseOfShare() -> Failure {
-        Failure(code, "Whoever asks has as much of this as is left for all others. \(message)")
+        Failure(code, "The caller has used up its fair share of this shared limit. \(message)")
     }
 
     static func tupleTooLarge(_ size: Int) -> Failure {
@@ -58,10 +61,10 @@ extension Failure {
     static func tooLargeForNobody(_ size: Int) -> Failure {
         Failure(
             .notAllowed,
-            "Whoever shows no token may ask in \(Limits.strangersBytes) bytes at most, and not in \(size).")
+            "A request with no token may have at most \(Limits.strangersBytes) bytes, not \(size).")
     }
 
-    static let notAdmin = Failure(.notAllowed, "Only those with the role \(TokenRecord.adminRole) may do this.")
+    static let notAdmin = Failure(.notAllowed, "Only users with the role \(TokenRecord.adminRole) may do this.")
 
     static let keepsTooMuch = Failure(
         .sessionWindowFull,
@@ -81,7 +84,7 @@ extension Failure {
             + "\(IdempotencyRules.digestBytes) bytes.")
 
     static let notKeyable = Failure(
-        .malformed, "Only what changes tuples, and no take that holds, goes under an idempotency key.")
+        .malformed, "An idempotency key is only for commands that change tuples, and do not hold one.")
 
     static func pageLimit(_ limit: Int) -> Failure {
         Failure(.malformed, "A page has 1 to \(Limits.pageTuples) tuples, and not \(limit).")
@@ -92,14 +95,14 @@ extension Failure {
         "More than \(Limits.examinedCandidates) tuples were examined that do not match; make a field a literal.")
 
     static let sessionExpired = Failure(
-        .sessionExpired, "The session has ended or never was; what became of this command is not known any more.")
+        .sessionExpired, "The session has ended or never existed; the result of this command is no longer known.")
 
     static let windowFull = Failure(
         .sessionWindowFull,
         "The session has \(Limits.sessionWindow) commands that are not acknowledged, which is the limit.")
 
     static let alreadyAcknowledged = Failure(
-        .alreadyAcknowledged, "The reply to this command was acknowledged, and is kept no longer.")
+        .alreadyAcknowledged, "The reply to this command was acknowledged, and is no longer kept.")
 
     static let tooManySessions = Failure(
         .tooManySessions, "There are \(Limits.sessions) sessions, which is the limit.")

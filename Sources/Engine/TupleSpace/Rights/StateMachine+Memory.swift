@@ -162,7 +162,7 @@ extension Failure {
     static func memoryShare(_ bytes: Int, of limit: Int) -> Failure {
         Failure(
             .limitReached,
-            "Your tuples take \(bytes >> 20) MiB of memory, and nobody may have more than is left for all others of \(limit >> 20) MiB. Delete some."
+            "Your tuples take \(bytes >> 20) MiB of memory, and no user may have more than what remains free of the \(limit >> 20) MiB. Delete some."
         )
     }
 

@@ -33,12 +33,13 @@ enum Right {
         }
     }
 
-    var verb: String {
+    /// The forbidden action, as a failure's message words it before the name of the space.
+    func action(onTuple: Bool) -> String {
         switch self {
-        case .write: "write to"
-        case .read: "read from"
-        case .take: "take from"
-        case .administer: "administer"
+        case .write: onTuple ? "write a tuple like this to space" : "write to the space"
+        case .read: onTuple ? "read a tuple like this from space" : "read from the space"
+        case .take: onTuple ? "take a tuple like this from space" : "take from the space"
+        case .administer: "administer the space"
         }
     }
 }
@@ -253,13 +254,12 @@ extension Failure {
         _ right: Right, _ space: UnsafeRawBufferPointer, _ caller: Caller, tuple: Bool = false
     ) -> Failure {
         let name = String(decoding: caller.name, as: UTF8.self)
-        let nobody = caller.isAdmin ? "An operator" : "Whoever shows no token"
+        let nobody = caller.isAdmin ? "An operator" : "A caller with no token"
         let who = name.isEmpty ? nobody : "User \(name)"
-        let what = tuple ? " by this tuple" : ""
-        return Failure(
-            .notAllowed, "\(who) may not \(right.verb) the space \(String(decoding: space, as: UTF8.self))\(what).")
+        let action = right.action(onTuple: tuple)
+        return Failure(.notAllowed, "\(who) may not \(action) \(String(decoding: space, as: UTF8.self)).")
     }
 
-    static let unknownToken = Failure(.unknownToken, "The cluster does not know this token, or no more.")
+    static let unknownToken = Failure(.unknownToken, "The access token is unknown, or has been revoked.")
     static let notYours = Failure(.notAllowed, "This was begun by another user.")
 }

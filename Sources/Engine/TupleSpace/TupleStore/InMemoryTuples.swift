@@ -348,7 +348,7 @@ extension InMemoryTuples {
     private func positionGone(_ position: Position) -> Failure {
         Failure(
             .positionGone,
-            "Position \(position) is behind what is kept (\(Limits.eventRingEvents) events), or another store's; one can resume from "
+            "Position \(position) is older than the last \(Limits.eventRingEvents) events, or another store's; resume from "
                 + "\(machine.firstResumablePosition) to \(machine.lastPosition).")
     }
 

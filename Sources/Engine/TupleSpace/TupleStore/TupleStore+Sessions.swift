@@ -14,7 +14,7 @@ extension TupleStore {
     public func perform(
         _ operation: Operation, under header: CommandHeader
     ) async throws(Failure) -> (reply: Reply, position: Position) {
-        throw Failure(.unsupported, "this store has no sessions whose commands their sender numbers")
+        throw Failure(.unsupported, "this store does not support sessions with client-assigned sequence numbers")
     }
 }
 

@@ -104,10 +104,10 @@ struct FileHeader: Equatable, Sendable {
         let secret = try reader.readUInt64("secret")
         let covered = UnsafeRawBufferPointer(rebasing: bytes[..<reader.offset])
         guard crc32c(covered) == (try reader.readUInt32("checksum")) else {
-            return .damaged("the checksum of the file's header does not hold")
+            return .damaged("the checksum of the file's header does not match")
         }
         guard version <= supportedVersion else { return .newer(version: version) }
-        guard version > 0 else { return .damaged("the file's header names version 0, which there never was") }
+        guard version > 0 else { return .damaged("the file's header names the invalid version 0") }
         guard bodyLength <= UInt32(maximumBody) else {
             return .damaged("the file's header names a body of \(bodyLength) bytes")
         }
@@ -123,7 +123,7 @@ struct FileHeader: Equatable, Sendable {
         guard case .valid(let header) = reading else { return (reading, []) }
         let body = Array(bytes[byteCount...].prefix(Int(header.bodyLength)))
         guard body.count == Int(header.bodyLength), crc32c(body) == header.bodyChecksum else {
-            return (.damaged("the checksum of the file's body does not hold"), [])
+            return (.damaged("the checksum of the file's body does not match"), [])
         }
         return (reading, body)
     }

@@ -161,7 +161,7 @@ struct LogOpening<Files: FileSystem> {
                 if segment.id != id {
                     this.whyNot = "it is segment \(hexadecimal(segment.id))"
                 } else if !segment.isPossible {
-                    this.whyNot = "segment \(hexadecimal(id)) or its first batch is beyond all bounds"
+                    this.whyNot = "segment \(hexadecimal(id)) or its first batch is out of range"
                 } else {
                     this.header = segment
                 }

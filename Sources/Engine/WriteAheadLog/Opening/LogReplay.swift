@@ -113,7 +113,7 @@ struct LogReplay: Sendable {
             let countable = header.kind == .hardState || header.index < LogReplay.bound
             guard countable, header.term < LogReplay.bound else {
                 throw MalformedBytes(
-                    "index \(header.index) of term \(header.term) is beyond all bounds", at: payload.lowerBound)
+                    "index \(header.index) of term \(header.term) is out of range", at: payload.lowerBound)
             }
             switch header.kind {
             case .hardState, .commit: continue

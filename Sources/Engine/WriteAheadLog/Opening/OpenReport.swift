@@ -27,7 +27,7 @@ public struct OpenReport: Sendable, Equatable {
                 "\(file): damaged at offset \(offset): \(reason); "
                     + "this server will not vote until its peers have repaired it"
             case .setAside(let file):
-                "\(file) was set aside; remove it when nobody needs it for an inquiry"
+                "\(file) was set aside; remove it when you no longer need it for diagnosis"
             case .snapshotDamaged(let file, let reason):
                 "\(file): \(reason)"
             case .snapshotReplaced(let wanted, let used):
@@ -36,7 +36,7 @@ public struct OpenReport: Sendable, Equatable {
                 "the snapshot at \(wanted) cannot be used and no other fits the log: this server starts from nothing, "
                     + "and will not vote until its peers have repaired it"
             case .repairPending(let reason):
-                "repair is not done yet; it was demanded because \(reason)"
+                "the repair is not finished; it is needed because \(reason)"
             case .diskFull(let error):
                 "\(LogError.diskFull(error)); entries are refused until there is room"
             }

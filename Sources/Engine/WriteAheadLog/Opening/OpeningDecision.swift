@@ -89,9 +89,9 @@ enum OpeningDecision: Equatable {
         case .somethingFollows: .cut
         case .successorAgrees: .complete
         case .headerIsDamaged: .damage("its header is damaged")
-        case .contentsMakeNoSense: .damage(scan.nonsense ?? "its contents make no sense")
+        case .contentsMakeNoSense: .damage(scan.nonsense ?? "its contents are invalid")
         case .laterBatchFollows:
-            .damage("batch \(scan.nextBatch) is unreadable, and a later one stands \(scan.rest.place)")
+            .damage("batch \(scan.nextBatch) is unreadable, and a later one is \(scan.rest.place)")
         case .successorDisagrees, .successorIsMissing, .successorIsDamaged: .damage(successor.problem(scan))
         }
     }

@@ -46,7 +46,7 @@ public struct SnapshotReader<Files: FileSystem>: Sendable {
             try file.readRange(UInt64(FileHeader.byteCount), count: Int(header.bodyLength))
         }
         guard body.count == Int(header.bodyLength), crc32c(body) == header.bodyChecksum else {
-            throw .damaged(file: path, reason: "the checksum of the file's body does not hold")
+            throw .damaged(file: path, reason: "the checksum of the file's body does not match")
         }
         metadata = try SnapshotReader.metadata(header, body, path)
         node = header.node
@@ -73,7 +73,7 @@ public struct SnapshotReader<Files: FileSystem>: Sendable {
         }
         guard length <= UInt32(SnapshotFormat.maximumChunk) else { throw damaged("a chunk of \(length) bytes") }
         let chunk = try read(Int(length))
-        guard crc32c(chunk) == checksum else { throw damaged("the checksum of a chunk does not hold") }
+        guard crc32c(chunk) == checksum else { throw damaged("the checksum of a chunk does not match") }
         whole = crc32c(chunk, continuing: whole)
         payloadBytes += UInt64(length)
         chunks += 1
@@ -108,7 +108,7 @@ public struct SnapshotReader<Files: FileSystem>: Sendable {
         expected.write(raw: Array(SnapshotFormat.endMark.utf8))
         expected.write(crc32c(expected.bytes, continuing: whole))
         guard zero == 0, footer == expected.bytes else {
-            throw damaged("length or checksum of the whole does not hold")
+            throw damaged("the total length or checksum does not match")
         }
         guard offset == size else { throw damaged("\(size - offset) bytes follow its end") }
         isFinished = true

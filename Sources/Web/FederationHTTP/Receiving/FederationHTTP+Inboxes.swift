@@ -144,7 +144,7 @@ extension FederationHTTP {
         case 401: throw APIError(.unauthorized, "signature", "the signature is missing, unknown, wrong or too old")
         case 403: throw APIError(.forbidden, "not-allowed", "this site does not accept that from you")
         case 503: throw silence
-        default: throw APIError(.init(code: status), "malformed", "this is no activity that this site understands")
+        default: throw APIError(.init(code: status), "malformed", "this site does not support this activity")
         }
     }
 }

@@ -59,7 +59,8 @@ extension FederationHTTP {
             }
         }
         guard isCutOff else { return }
-        logger.warning("no other site answers this server, so another server sends posts for the next minutes")
+        logger.warning(
+            "this server cannot reach any remote instance, so another server delivers activities for the next minutes")
         try? await Task.sleep(for: Self.cutOffPause)
     }
 

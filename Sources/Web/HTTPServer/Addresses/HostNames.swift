@@ -48,7 +48,7 @@ package struct HostNames: Sendable {
         }
         throw APIError(
             .misdirectedRequest, "unknown-host",
-            "This server does not know that it is called \(called.prefix(80)). If it is, say so when it is started, as in --public-address https://starling.example"
+            "This server does not know that it is called \(called.prefix(80)). If that is its name, start it with a flag such as --public-address https://starling.example"
         )
     }
 

@@ -67,7 +67,7 @@ package final class OpenRequests: Sendable {
     private let limits: (streams: Int, waits: Int)
     package static let stopping = APIError.busy("this server is stopping; ask another one")
     private static let tooManyConnections = APIError.busy(
-        "as many connections of your address are open as it may have at this server, and none of them is idle")
+        "your address has reached its limit of connections to this server, and none of them is idle")
     private static let cutOff = APIError(
         .serviceUnavailable, "no-leader", "this server is cut off from the cluster's leader: ask another one")
 
@@ -101,7 +101,8 @@ package final class OpenRequests: Sendable {
                 let held = state.held[place] ?? 0
                 let free = kind == .stream ? limits.streams - state.streams : limits.waits - state.waits
                 guard held < free else {
-                    return .busy("\(held) such requests of yours are open on this server, and the rest is for others")
+                    return .busy(
+                        "\(held) such requests of yours are open on this server, which is your share of the limit")
                 }
                 state.held[place] = held + 1
             }

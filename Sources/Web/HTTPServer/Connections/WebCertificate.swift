@@ -54,10 +54,10 @@ package final class WebCertificate: Sendable {
             // Somebody has deleted the file.
             guard !loaded.isPlaceholder else { return }
             (state.loaded, state.warnedAt) = (loaded, nil)
-            logger.notice("the certificate \(files.certificate) was read anew")
+            logger.notice("the certificate \(files.certificate) was reloaded")
         } catch {
             // Perhaps only one of the files has been replaced so far.
-            logger.warning("a changed certificate is not used, and the former one still is: \(error)")
+            logger.warning("the changed certificate cannot be used, so the previous one stays in use: \(error)")
         }
     }
 

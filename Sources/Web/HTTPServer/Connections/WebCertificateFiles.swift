@@ -126,7 +126,7 @@ package struct WebCertificateFiles: Sendable {
     /// - Throws: always, in a build without TLS.
     package func check() throws(GatewayError) {
         throw .certificate(
-            "the certificate \(certificate) cannot be used: this program was built without TLS; `swift build -c release --product starling` makes one that has it"
+            "the certificate \(certificate) cannot be used: this program was built without TLS; `swift build -c release --product starling` builds one with it"
         )
     }
     #endif

@@ -171,14 +171,14 @@ package struct GatewayResponder: Sendable {
         case is ClientWatch.SlowBody:
             return APIError(
                 .requestTimeout, "too-slow",
-                "a request's body has to come by at least \(GatewayLimits.leastBytes) bytes in \(GatewayLimits.leastBytesSeconds) seconds"
+                "a request's body must arrive at a rate of at least \(GatewayLimits.leastBytes) bytes in \(GatewayLimits.leastBytesSeconds) seconds"
             )
         // The client hung up, so nobody reads this answer.
         case is CancellationError: return .busy("the request was cancelled")
         default:
             logger.error("A request failed unexpectedly", metadata: ["error": "\(error)", "request_id": "\(id)"])
             return APIError(
-                .internalServerError, "internal", "an unexpected error; the server's log says more of request \(id)")
+                .internalServerError, "internal", "an unexpected error; see the server's log for request \(id)")
         }
     }
 }

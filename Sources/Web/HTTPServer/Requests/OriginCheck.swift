@@ -5,7 +5,7 @@ import HummingbirdCore
 package enum OriginCheck {
     package static func check(_ context: RequestContext) throws(APIError) {
         let refusal = APIError(
-            .forbidden, "foreign-origin", "this form was sent from another site, so it was not taken")
+            .forbidden, "foreign-origin", "this form was sent from another site, so it was refused")
         let request = context.request
         if let origin = request.headers[.origin] {
             guard isOwn(origin, context) else { throw refusal }

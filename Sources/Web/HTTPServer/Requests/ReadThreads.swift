@@ -127,7 +127,7 @@ package final class ReadThreads: Sendable {
         guard let line else {
             throw APIError(
                 .tooManyRequests, "too-many",
-                "\(limits.ofAddress) requests of one address may wait for their answers at this server. Try again in a moment.",
+                "\(limits.ofAddress) requests from one address may be pending at this server. Try again in a moment.",
                 headers: [.retryAfter: "1"])
         }
         return line

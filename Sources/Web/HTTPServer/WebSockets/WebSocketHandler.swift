@@ -51,7 +51,7 @@ final class WebSocketHandler: ChannelDuplexHandler, RemovableChannelHandler {
             pong = frame.unmaskedData
             answerPing(context)
         case .pong: break
-        default: close(context, .protocolError, "this frame has no place here")
+        default: close(context, .protocolError, "unexpected frame")
         }
     }
 
@@ -91,7 +91,7 @@ final class WebSocketHandler: ChannelDuplexHandler, RemovableChannelHandler {
         switch error {
         case .invalidFrameLength: close(context, .messageTooLarge, Self.tooLarge)
         case .fragmentedControlFrame, .multiByteControlFrameLength:
-            close(context, .protocolError, "a control frame is whole, and has at most 125 bytes")
+            close(context, .protocolError, "a control frame must be unfragmented, and have at most 125 bytes")
         }
     }
 

@@ -71,7 +71,7 @@ package struct Notifier: Sendable {
             do {
                 try await follow()
             } catch let failure as Failure where failure.code == .positionGone {
-                onNotice("what \(configuration.name) did for some time was not announced: \(failure.message)")
+                onNotice("some of \(configuration.name)'s events were not announced: \(failure.message)")
                 _ = try? await announcements.begin(at: await now())
             } catch {
                 // The cluster has no leader, or the server stops. The stored position says where to continue.

@@ -42,9 +42,9 @@ extension XMLElement {
     /// Sentences for the usual errors, by libxml2's numbers in xmlerror.h.
     private static let reasons: [Int: String] = {
         let entity = "& begins an entity that XML does not have; & itself is written &amp;"
-        let attribute = "the value of an attribute stands in quotes"
+        let attribute = "the value of an attribute must be in quotes"
         return [
-            4: "there is no element", 5: "there is more behind the end of the document",
+            4: "there is no element", 5: "unexpected text after the end of the document",
             9: "XML cannot carry one of its characters", 22: entity, 23: entity, 26: entity,
             38: "< in an attribute is written &lt;",
             39: attribute, 41: attribute, 64: "the declaration <?xml is not at the very beginning",

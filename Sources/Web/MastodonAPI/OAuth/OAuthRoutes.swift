@@ -60,7 +60,7 @@ extension MastodonAPI {
             }
             guard !token.hasPrefix(ClientApplication.ownTokenPrefix) else {
                 throw Self.refusal(
-                    "unsupported_token_type", "An application's own token lets in nobody, and cannot be revoked")
+                    "unsupported_token_type", "An application's own token belongs to no user, and cannot be revoked")
             }
             if let user = try await microblog.sessions.user(showing: token) {
                 try await microblog.sessions.signOut(user)
@@ -165,7 +165,7 @@ extension MastodonAPI {
         case "password":
             throw Self.refusal(
                 "unsupported_grant_type",
-                "No application is to be told a password here: send people to /oauth/authorize")
+                "The password grant is not supported: send users to /oauth/authorize")
         default: throw Self.refusal("unsupported_grant_type", "grant_type is authorization_code or client_credentials")
         }
     }

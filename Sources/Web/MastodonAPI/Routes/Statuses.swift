@@ -114,13 +114,13 @@ extension MastodonAPI {
     private func checkBoost(_ call: Call, by user: SignedInUser) throws(APIError) {
         if let readers = call.parameters["visibility"], !readers.isEmpty {
             guard ["public", "unlisted"].contains(readers) else {
-                throw APIError.invalid("everybody can see a boost here, so none is '\(readers.prefix(32))'")
+                throw APIError.invalid("boosts are always public here, so none can be '\(readers.prefix(32))'")
             }
         } else {
             let usual = microblog.accounts.preferences(of: user.name).visibility
             guard !usual.isClosed else {
                 throw APIError.invalid(
-                    "everybody can see a boost here, and you post as '\(usual.rawValue)' where you say nothing else. "
+                    "everybody can see a boost here, and you post as '\(usual.rawValue)' by default. "
                         + "Boost it as 'public', or on this server's page")
             }
         }

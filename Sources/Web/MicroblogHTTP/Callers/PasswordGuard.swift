@@ -98,7 +98,7 @@ package struct PasswordGuard: Sendable {
 
     private func account(_ claimant: Claimant) -> String {
         switch claimant {
-        case .stranger(let name, _): microblog.accounts.account(named: name)?.name.text ?? "a name that nobody has"
+        case .stranger(let name, _): microblog.accounts.account(named: name)?.name.text ?? "an unknown user name"
         case .user(let user): user.name.text
         case .founder: "nobody"
         }

@@ -88,7 +88,7 @@ private struct FormWithFiles {
         textBytes += content.count
         guard textBytes <= GatewayLimits.formBytes else {
             throw APIError(
-                .contentTooLarge, "too-large", "what is typed is larger than \(GatewayLimits.formBytes) bytes")
+                .contentTooLarge, "too-large", "the text fields are larger than \(GatewayLimits.formBytes) bytes")
         }
         texts[texts.count - 1].content += content
     }

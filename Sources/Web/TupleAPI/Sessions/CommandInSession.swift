@@ -33,14 +33,14 @@ struct CommandInSession: TupleStore {
     private static func otherRequest(_ sequence: UInt64) -> Failure {
         Failure(
             .idempotencyMismatch,
-            "another request was sent under the number \(sequence) before: each has a number of its own in its session"
+            "another request already used the number \(sequence): each request in a session needs its own number"
         )
     }
 
     // MARK: - Operations that change nothing
 
     private static let reads = Failure(
-        .malformed, "what changes nothing belongs to no session: leave Starling-Session away")
+        .malformed, "a read does not use a session: omit Starling-Session")
 
     func read(
         _ template: Template, from space: String, timeout: Timeout, consistency: Consistency

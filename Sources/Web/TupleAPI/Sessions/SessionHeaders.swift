@@ -16,14 +16,14 @@ extension RequestContext {
     func placeInSession() throws(APIError) -> CommandHeader? {
         guard let text = request.headers[.starlingSession] else {
             for name in [HTTPField.Name.starlingSequence, .starlingAcknowledged] where request.headers[name] != nil {
-                throw .malformed("\(name) is about a session: name it in Starling-Session")
+                throw .malformed("\(name) needs a session: name it in Starling-Session")
             }
             return nil
         }
         guard let session = Self.sessionID(text) else { throw .malformed(Self.notASession("Starling-Session", text)) }
         guard request.headers[.idempotencyKey] == nil else {
             throw .malformed(
-                "in a session Starling-Sequence is what makes a request be done once: leave the Idempotency-Key away")
+                "in a session, Starling-Sequence makes a request idempotent: omit the Idempotency-Key")
         }
         return try numbered(in: session)
     }
@@ -47,13 +47,13 @@ extension RequestContext {
 
     /// The command header of a request in the path's session that needs no number, because nothing of it is remembered.
     func passing(in session: SessionID, acknowledged: [UInt64] = []) throws(APIError) -> CommandHeader {
-        try refuse(.starlingSequence, "this request needs no number of its own: leave Starling-Sequence away")
+        try refuse(.starlingSequence, "this request needs no sequence number: omit Starling-Sequence")
         return .passing(in: session, acknowledgedBelow: try acknowledgedBelow(), acknowledged: acknowledged)
     }
 
     /// The session that the path names.
     func sessionInPath() throws(APIError) -> SessionID {
-        try refuse(.starlingSession, "the address names the session: leave Starling-Session away")
+        try refuse(.starlingSession, "the URL names the session: omit Starling-Session")
         let text = parameter("id")
         guard let session = Self.sessionID(text) else { throw .malformed(Self.notASession("a session's id", text)) }
         return session

@@ -40,7 +40,7 @@ extension TupleRoutes {
     func openSession(_ context: RequestContext) async throws -> Response {
         _ = try context.query()
         for name in [HTTPField.Name.starlingSession, .starlingSequence, .starlingAcknowledged] {
-            try context.refuse(name, "\(name) is about a session that is open: leave it away")
+            try context.refuse(name, "\(name) applies only to an open session: omit it")
         }
         let body = try await jsonBody(context)
         var fields = try RequestFields(body)

@@ -74,7 +74,7 @@ extension WebPages {
         else {
             throw APIError(
                 .notFound, "not-found",
-                kind == .add ? "this server asks to join no more" : "the cluster has no such member")
+                kind == .add ? "this server no longer asks to join" : "the cluster has no such member")
         }
         let name = target.name
         let (heading, button, paragraphs): (String, String, [String])

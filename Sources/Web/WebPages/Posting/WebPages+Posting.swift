@@ -128,7 +128,7 @@ extension WebPages {
         }
         guard form.textBytes <= GatewayLimits.formBytes else {
             throw APIError(
-                .contentTooLarge, "too-large", "what is typed is larger than \(GatewayLimits.formBytes) bytes")
+                .contentTooLarge, "too-large", "the text fields are larger than \(GatewayLimits.formBytes) bytes")
         }
         // Without accounts, a form that names its author is posted under that name, also in a demo.
         let isNamed = !viewer.hasAccounts && form["user"] != nil

@@ -125,7 +125,7 @@ struct NodeScript {
     /// Which configurations a log may hold, one behind the other, is for leaders to see to; a follower takes what it is
     /// sent. A peer that lies can send anything.
     static func isOthersDoing(_ violation: String) -> Bool {
-        violation.hasPrefix("the configuration at ") || violation.hasSuffix(" configurations are under way")
+        violation.hasPrefix("the configuration at ") || violation.hasSuffix(" configurations are uncommitted")
     }
 
     private mutating func examine(_ term: Term, _ commit: LogIndex) throws {

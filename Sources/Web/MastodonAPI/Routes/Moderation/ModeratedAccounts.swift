@@ -91,12 +91,12 @@ extension MastodonAPI {
         case "none":
             guard text.trimmed.isEmpty else {
                 throw APIError.invalid(
-                    "nobody is warned here. Write to them, or leave out 'text' to resolve the report")
+                    "warnings are not supported. Write to the user, or leave out 'text' to resolve the report")
             }
             if let report { try await microblog.moderation.resolve(report: report, by: user) }
         case "silence", "sensitive":
             throw APIError.invalid(
-                "only people on other servers can be limited. Delete single posts, or suspend the account")
+                "only remote accounts can be limited. Delete single posts, or suspend the account")
         default: throw APIError.invalid("'type' is none or suspend, and not '\(type.prefix(32))'")
         }
     }
