@@ -1,5 +1,5 @@
 /**
- * A client for Starling, a replicated tuplespace. All times are seconds, and `Infinity` is for ever.
+ * A client for Starling, a replicated tuplespace. All times are in seconds, and `Infinity` means forever.
  *
  *     const client = await connect();
  *     const jobs = client.space("jobs");
@@ -9,7 +9,7 @@
 
 // MARK: Values and templates
 
-/** What a tuple's field can be. Integers beyond 2^53 are bigints; `Symbol.for("x")` is the symbol x. */
+/** A field of a tuple. Integers beyond 2^53 are bigints, and `Symbol.for("x")` is the symbol x. */
 export type Value = null | boolean | number | bigint | string | symbol | Uint8Array | readonly Value[] | { readonly [name: string]: Value };
 
 /** A field of a template that matches more than one value. */
@@ -18,19 +18,19 @@ export interface Pattern<Matched = Value> {
     readonly convert: (value: any) => Matched;
 }
 
-/** A field of a template: a value matches what equals it; `any` and null match anything. */
+/** A field of a template. A value matches equal values; `any` and null match anything. */
 export type Field = Value | Pattern<any> | typeof any;
-/** It has as many fields as the tuples that it matches. */
+/** A template. It matches only tuples with the same number of fields. */
 export type Template = readonly Field[] | readonly [];
 
-/** What a template matches. */
+/** The type of the tuples that a template matches. */
 export type Matched<T extends Template> = { -readonly [Index in keyof T]: MatchedField<T[Index]> };
 type MatchedField<F> = F extends Pattern<infer Type> ? Type : F extends null | typeof any ? Value : F;
 
-/** `any(String)` matches any string, and so on; `any` itself, without a call, matches anything, and `any(null)` only nil. */
+/** `any(String)` matches any string, and likewise for other types. `any` without a call matches anything, and `any(null)` matches only nil. */
 export declare const any: {
     (type: StringConstructor): Pattern<string>;
-    /** Any number. An integer beyond 2^53 is rounded; `any(BigInt)` keeps it. */
+    /** Matches any number. An integer beyond 2^53 is rounded; `any(BigInt)` keeps it exact. */
     (type: NumberConstructor): Pattern<number>;
     (type: BigIntConstructor): Pattern<bigint>;
     (type: BooleanConstructor): Pattern<boolean>;
@@ -40,78 +40,90 @@ export declare const any: {
     (type: SymbolConstructor): Pattern<symbol>;
     (type: null): Pattern<null>;
 };
-/** Numbers or strings from `lower` to `upper`; with `open` without `upper`. */
+/** Matches numbers or strings from `lower` to `upper`. With `open`, `upper` is excluded. */
 export declare function between(lower: number, upper: number, options?: { open?: boolean }): Pattern<number>;
 export declare function between(lower: bigint, upper: bigint, options?: { open?: boolean }): Pattern<number | bigint>;
 export declare function between(lower: string, upper: string, options?: { open?: boolean }): Pattern<string>;
-/** Strings that begin so. */
+/** Matches strings that begin with this text. */
 export declare function prefix(text: string): Pattern<string>;
-/** Strings in which the expression is found. It is of the dialect in docs/formats/tuples.md, without flags. */
+/** Matches strings that contain the regular expression. docs/formats/tuples.md describes its dialect, which has no flags. */
 export declare function regex(expression: string | RegExp): Pattern<string>;
 
 // MARK: Connecting
 
 export interface Settings {
-    /** HTTP addresses of servers, such as `http://localhost:7480`. Without it the cluster is found as the command line finds it; in a browser, it is the page's. */
+    /**
+     * The HTTP addresses of servers, such as `http://localhost:7480`. By default, Node finds the cluster as the command line does, and a browser uses the
+     * page's origin.
+     */
     address?: string | readonly string[];
-    /** The file that `starling cluster plan` writes. Only in Node. */
+    /** The client file that `starling cluster plan` writes. Node only. */
     clientFile?: string;
-    /** Says who you are. Node also looks where the command line does. */
+    /** The access token. By default, Node uses the same token as the command line. */
     token?: string;
-    /** How long a request is tried, at one server after another, beside the time that it may wait for a match. Usually 10. */
+    /** How long a request is retried, in addition to the time that it may wait for a match. Default: 10. */
     requestTimeout?: number;
-    /** After this time without a sign of life, what this process holds returns. Usually 30. */
+    /** The time without a heartbeat after which this process's held tuples return to their spaces. Default: 30. */
     sessionTimeout?: number;
 }
 
-/** @throws {StarlingError} at once if there is no cluster, or if no server answers */
+/**
+ * Connects to a cluster.
+ * @throws {StarlingError} at once if no cluster is known, or if no server answers
+ */
 export declare function connect(settings?: string | Settings): Promise<Client>;
 
-/** What went wrong. */
+/** An error of the cluster or the client. */
 export declare class StarlingError extends Error {
     constructor(code: string, message: string, details?: { status?: number; mayBeDone?: boolean; cause?: unknown });
-    /** For programs: one of docs/programming/http.md, or `no-cluster`, `unreachable`, `other-cluster`, `lock-lost`, `unexpected`. */
+    /** The error code: one of those in docs/programming/http.md, or `no-cluster`, `unreachable`, `other-cluster`, `lock-lost` or `unexpected`. */
     readonly code: string;
-    /** The HTTP status, if a server said this. */
+    /** The HTTP status, if the error came from a server. */
     readonly status?: number;
-    /** Whether what was asked for may have been done all the same. */
+    /** Whether the request may have taken effect despite the error. */
     readonly mayBeDone: boolean;
     /** The minimum seconds before the next attempt, if the cluster is overloaded. */
     readonly retryAfter?: number;
 }
 
 interface Tuplespace {
-    /** Sends nothing: a space exists from its first tuple on. */
+    /** Returns the space with this name. This sends no request: the first write creates a space. */
     space(name: string): Space;
     /**
-     * Does the first alternative whose guard matches, as a whole or not at all; null if none matched in time.
-     * @throws {StarlingError} `statement-failed` if a step failed: then nothing was done
+     * Atomically runs the first alternative whose guard matches. Resolves to null if no guard matches within the timeout.
+     * @throws {StarlingError} `statement-failed` if a step fails. In that case nothing is changed
      */
     run(alternatives: Alternative | readonly Alternative[], options?: { timeout?: number; key?: string; signal?: AbortSignal }): Promise<Done | null>;
 }
 
 export interface Client extends Tuplespace {
     queue(name: string): Queue;
-    /** `holder` is a name that others see; `lease` is how long a dead holder keeps the lock, usually 10. */
+    /**
+     * Returns the lock with this name. `holder` is a name that other clients can see. `lease` is how long the lock stays held after its holder dies (default:
+     * 10).
+     */
     lock(name: string, options?: { holder?: string; lease?: number }): Lock;
-    /** Whoever holds this lock leads; its token is the term. `lease` is the longest time without a leader after a leader's death. */
+    /**
+     * Returns a lock for leader election: its holder is the leader, and its token is the term. `lease` is the longest time without a leader after a leader
+     * dies.
+     */
     election(name: string, options?: { candidate?: string; lease?: number }): Lock;
-    /** A number that many change at once. */
+    /** Returns the counter with this name. Many clients may change it at the same time. */
     counter(name: string): Counter;
-    /** At most so many calls (up to 900) in so many seconds, over all machines that name the same. */
+    /** Returns a rate limiter that allows `calls` calls (up to 900) in `seconds` seconds. All clients that pass the same arguments share the limit. */
     limiter(name: string, calls: number, seconds: number): Limiter;
     openSession(options?: { timeout?: number; leaving?: readonly FailureTuple[] }): Promise<TupleSession>;
-    /** What this client holds returns to its place. */
+    /** Releases all tuples and locks that this client holds. */
     close(): Promise<void>;
 }
 
-/** What is held in it returns when it ends. It is kept until then, or until this process dies. It holds one tuple at a time. */
+/** A session that stays open until you end it or this process dies. It holds one tuple at a time, which returns to its space when the session ends. */
 export interface TupleSession extends Tuplespace {
-    /** Aborted when the cluster has ended it. */
+    /** Aborted when the session has ended at the cluster. */
     readonly signal: AbortSignal;
-    /** Sets the last will: what the cluster writes if this process dies. */
+    /** Sets the failure tuples, which the cluster writes if this process dies. */
     leave(tuples: readonly FailureTuple[]): Promise<void>;
-    /** Ends it without a last will. */
+    /** Ends the session without writing its failure tuples. */
     end(): Promise<void>;
 }
 
@@ -124,27 +136,30 @@ export interface FailureTuple {
 // MARK: Spaces
 
 export interface Waiting {
-    /** How long to wait for a match. Usually 0. */
+    /** How long to wait for a match. Default: 0, unless the method says otherwise. */
     timeout?: number;
     signal?: AbortSignal;
 }
 
 export interface Reading {
-    /** `linearizable` (usual) sees every write that was acknowledged before, `sequential` all that this client has seen, `local` what one server has. */
+    /**
+     * `linearizable` (the default) sees every write that was acknowledged before. `sequential` sees at least what this client has seen. `local` sees one
+     * server's state.
+     */
     consistency?: "linearizable" | "sequential" | "local";
     signal?: AbortSignal;
 }
 
 export interface Paging {
-    /** 1 to 1,000. */
+    /** The maximum number of tuples, 1 to 1,000. */
     limit?: number;
     order?: "oldest" | "newest";
-    /** Goes on behind this tuple: the `next` of the page before. */
+    /** Starts after the tuple with this id. Pass the `next` of the previous page. */
     after?: bigint;
     signal?: AbortSignal;
 }
 
-/** When a tuple shows that is written now: after `delay` seconds, or `at` a time (a number is seconds since 1970). At most 366 days from now. */
+/** Hides a new tuple for `delay` seconds, or until the time `at` (a number means seconds since 1970). The maximum is 366 days from now. */
 export interface Later {
     delay?: number;
     at?: Date | number;
@@ -155,11 +170,11 @@ export interface Written {
     readonly position: string;
 }
 
-/** The tuples of a page, the whole of one moment. */
+/** One page of matching tuples, all from the same moment. */
 export type Page<T extends Template> = { id: bigint; fields: Matched<T> }[] & {
-    /** Where the next page begins; undefined if this is the last. A page may be empty and still have one. */
+    /** The `after` of the next page, or undefined on the last page. An empty page may still have a next one. */
     next?: bigint;
-    /** `events` from here on tell what happened since. */
+    /** The position of this page. Pass it to `events` to get all later changes. */
     position: string;
 };
 
@@ -167,85 +182,89 @@ export interface Space {
     readonly name: string;
 
     write(...fields: Value[]): Promise<Written>;
-    /** With a `key` the same is written once within an hour, whichever process repeats it. */
+    /** Writes a tuple with options. With an idempotency `key`, repeating the write within an hour has no effect, even from another process. */
     writeTuple(fields: readonly Value[], options?: { lease?: number; key?: string; signal?: AbortSignal }): Promise<Written>;
-    /** Writes many tuples by few requests, in their order: each 1,000, or some 900 KB, as one. Far faster than one after the other. */
+    /** Writes many tuples in order, much faster than one by one. Each batch of up to 1,000 tuples or about 900 KB is written atomically. */
     writeAll(tuples: readonly (readonly Value[])[], options?: Later & { lease?: number; signal?: AbortSignal }): Promise<Written[]>;
-    /** Writes if nothing matches; null if something does. */
+    /** Writes the tuple unless one matches the template. In that case it resolves to null. */
     writeIfAbsent(fields: readonly Value[], template: Template, options?: { lease?: number; signal?: AbortSignal }): Promise<Written | null>;
-    /** Replaces the oldest match, which keeps its id and lease, or writes if nothing matches, as one. */
+    /** Atomically replaces the oldest match, or writes the tuple if nothing matches. A replaced tuple keeps its id and lease. */
     put(fields: readonly Value[], template: Template, options?: { signal?: AbortSignal }): Promise<Written>;
-    /** Gives a tuple a new lease from now on; false if it is not there, or held. */
+    /** Gives a tuple a new lease, counted from now. Resolves to false if the tuple does not exist or is held. */
     renew(id: bigint, lease: number): Promise<boolean>;
-    /** The id and the lease stay; false if it is not there, or held. */
+    /** Replaces a tuple's fields, and keeps its id and lease. Resolves to false if the tuple does not exist or is held. */
     replace(id: bigint, ...fields: Value[]): Promise<boolean>;
-    /** False if it is not there, or held. */
+    /** Removes the tuple with this id. Resolves to false if it does not exist or is held. */
     remove(id: bigint): Promise<boolean>;
-    /** Replaces the oldest match by what `change` returns, which is called again if somebody else was faster; null if nothing matched in time. */
+    /**
+     * Replaces the oldest match with the result of `change`, which is called again if another client changes the tuple first. Resolves to null if nothing
+     * matches within the timeout.
+     */
     update<T extends Template>(template: T, change: (fields: Matched<T>) => readonly Value[], options?: Waiting): Promise<readonly Value[] | null>;
-    /** Moves the oldest match; null if nothing matched in time. */
+    /** Atomically moves the oldest match to another space. Resolves to null if nothing matches within the timeout. */
     move<T extends Template>(template: T, other: Space, options?: Waiting): Promise<Matched<T> | null>;
 
-    /** The oldest match, which stays; null if nothing matched in time. */
+    /** Returns the oldest match without removing it, or null if nothing matches within the timeout. */
     read<T extends Template>(template: T, options?: Waiting & Reading): Promise<Matched<T> | null>;
     readAll<T extends Template>(template: T, options?: Paging & Reading): Promise<Page<T>>;
     count(template: Template, options?: Reading): Promise<number>;
 
-    /** Takes the oldest match for good; null if nothing matched in time. */
+    /** Removes and returns the oldest match, or null if nothing matches within the timeout. */
     take<T extends Template>(template: T, options?: Waiting): Promise<Matched<T> | null>;
     /**
-     * Takes the oldest match and works on it. It is gone when `work` returns, and back in its place when that throws or this process dies.
-     * @returns what `work` returns; null if nothing matched in time
+     * Takes the oldest match, and holds it while `work` runs. The tuple is removed when `work` returns, and put back if `work` throws or this process dies.
+     * @returns the result of `work`, or null if nothing matches within the timeout
      */
     take<T extends Template, Result>(template: T, options: Waiting, work: (fields: Matched<T>, held: Held<T>) => Result | Promise<Result>): Promise<Result | null>;
     take<T extends Template, Result>(template: T, work: (fields: Matched<T>, held: Held<T>) => Result | Promise<Result>): Promise<Result | null>;
-    /** Takes the oldest match and hides it until it is acknowledged or released. */
+    /** Takes the oldest match, and hides it until you acknowledge or release it. */
     hold<T extends Template>(template: T, options?: Waiting): Promise<Held<T> | null>;
-    /** Takes a page of matches for good, as one. */
+    /** Atomically removes and returns a page of matches. */
     takeAll<T extends Template>(template: T, options?: Paging & { key?: string }): Promise<Page<T>>;
 
-    /** What happens to tuples that match, in order, without a gap or a repeat: behind `from`, or from now on. */
+    /** Returns the changes of matching tuples, in order, without gaps or duplicates. They start after the position `from`, or now. */
     events<T extends Template>(template: T, options?: { from?: string; signal?: AbortSignal }): Events<T>;
 }
 
-/** A taken tuple that nobody else sees. */
+/** A taken tuple that is hidden from other clients. */
 export interface Held<T extends Template = Template> {
     readonly id: bigint;
     readonly fields: Matched<T>;
-    /** Aborted when the tuple is back in its place, because the cluster heard nothing of this process for too long. */
+    /** Aborted when the tuple has returned to its space, because the cluster received no heartbeat from this process for too long. */
     readonly signal: AbortSignal;
-    /** The tuple is gone for good. */
+    /** Removes the tuple permanently. */
     acknowledge(): Promise<void>;
     /**
-     * The tuple is gone for good, and the steps are done, as one: `finish({ write: { space: done, tuple: ["resized", file] } })`.
-     * @throws {StarlingError} `statement-failed` if a step failed. Then, and if the steps are refused, nothing was done, and the tuple is back, as the youngest.
+     * Atomically removes the tuple and runs the steps, as in `finish({ write: { space: done, tuple: ["resized", file] } })`. If a step fails or is refused,
+     * nothing is written, and the tuple returns as the newest in its space.
+     * @throws {StarlingError} `statement-failed` if a step fails
      */
     finish(...steps: Step[]): Promise<void>;
-    /** The same for steps that fail if somebody has done the work before. Then the tuple is gone, too, and the result is false. */
+    /** Like `finish`, for steps that fail if the work was already done. In that case it still removes the tuple, and resolves to false. */
     finishUnlessDone(...steps: Step[]): Promise<boolean>;
-    /** The tuple returns to its place. */
+    /** Puts the tuple back in its place in the space. */
     release(): Promise<void>;
 }
 
 export interface TupleEvent<T extends Template> {
-    /** `return`: a taken tuple is back in its place. `expire`: its lease ended. `replace`: this one stands in its place. */
+    /** `return`: a taken tuple was put back. `expire`: the tuple's lease ended. `replace`: this tuple replaced another. */
     readonly kind: "write" | "take" | "return" | "expire" | "replace";
     readonly id: bigint;
     readonly fields: Matched<T>;
-    /** Save it when you have dealt with the event: `events(…, { from: position })` goes on behind it. */
+    /** Save this after you have processed the event. `events(…, { from: position })` resumes after it. */
     readonly position: string;
-    /** The user who did it; empty for anybody. */
+    /** The user who made the change, or empty if the caller was anonymous. */
     readonly caller: string;
 }
 
 /**
- * Loop over it with `for await`. It goes on at another server when one fails.
- * @throws {StarlingError} `position-gone` if the servers do not keep what happened since; then read what is there and begin anew
+ * A stream of events, for `for await`. It continues at another server if one fails.
+ * @throws {StarlingError} `position-gone` if the servers no longer keep the events after the position. Read the tuples, and start a new stream
  */
 export interface Events<T extends Template> extends AsyncIterable<TupleEvent<T>> {
-    /** Up to here everything was given. */
+    /** The position up to which all events were delivered. */
     readonly position?: string;
-    /** Sets the position where it begins, if you gave none: from then on nothing is missed. The loop does that itself. */
+    /** Fixes the starting position if you gave none, so that no later event is missed. The loop calls this by itself. */
     start(): Promise<void>;
 }
 
@@ -267,32 +286,32 @@ export type Step =
     | { replace: { step: number; tuple: readonly (Value | Pattern<any>)[] } };
 
 export interface Done {
-    /** Which was done, from 0. */
+    /** The index of the alternative that ran. */
     readonly alternative: number;
-    /** What the guard and each step found or wrote. */
+    /** The tuple that the guard and each step found or wrote. */
     readonly results: ({ id: bigint; fields: Value[] } | Written | null)[];
 }
 
-/** In a template of a transaction: matches anything, or what `any(type)` would, and keeps it under a name. */
+/** In a transaction's template: matches anything, or any value of the type, and binds the value to a name. */
 export declare function bind(name: string, type?: unknown): Pattern;
-/** In later steps: what `bind` kept; with `plus` that whole number and so much more. */
+/** In a later step: refers to the value that `bind` bound to this name. For an integer, `plus` is added to it. */
 export declare function bound(name: string, options?: { plus?: number }): Pattern;
-/** In later steps: the id of this step's tuple. The guard is step 0. */
+/** In a later step: refers to the id of the tuple that a step found or wrote. The guard is step 0. */
 export declare function idOf(step: number): Pattern;
 
-// MARK: Ready parts. They use the tuples of docs/programming/recipes.md, so that programs in other languages take part.
+// MARK: Queues, counters, limiters and locks. They use the tuples of docs/programming/recipes.md, so they work with clients in other languages.
 
-/** How a job is done. What is not said here, `work` says. */
+/** The options of one job. They override the options of `work`. */
 export interface JobOptions {
-    /** Usually `"normal"`. */
+    /** Default: `"normal"`. */
     priority?: "high" | "normal" | "low";
-    /** How often it is tried. */
+    /** The maximum number of attempts. */
     attempts?: number;
-    /** How many seconds one attempt may take. */
+    /** The seconds that one attempt may take. */
     limit?: number;
-    /** For how many seconds its result stays. Usually a week. */
+    /** The seconds for which the result is kept. Default: a week. */
     keep?: number;
-    /** Names of queues: the result is a job of the first, whose result is one of the next. The last result is found there under the first job's id. */
+    /** A chain of queues. Each result becomes a job in the next queue. The last queue stores its result under the first job's id. */
     then?: string | readonly string[];
 }
 
@@ -311,116 +330,126 @@ export interface Schedule {
     readonly options: { readonly [name: string]: Value };
 }
 
-/** A job that this program works on. */
+/** A job that this program is working on. */
 export interface HeldJob extends Held<[string, Pattern<string>]> {
-    /** Which attempt this is, from 1. Only in `work`. */
+    /** The number of this attempt, starting at 1. Only `work` sets it. */
     readonly attempt: number;
-    /** Aborted when the job is another's, or its time is over (`limit`): nobody wants the result any more. */
+    /** Aborted when another worker has the job, or the job has exceeded its `limit`. In that case the result will be discarded. */
     readonly signal: AbortSignal;
-    /** Says how far it is, for `queue.progress`. */
+    /** Reports the job's progress, which `queue.progress` returns. */
     readonly progress: (text: string) => Promise<void>;
 }
 
 export interface WorkOptions extends Waiting {
-    /** Goes on when `make` throws. The job comes again after 1, 2, 4 … seconds, until so many attempts have failed: then it is among the `failed`. */
+    /** Continues if `make` throws. The job is retried after 1, 2, 4 … seconds. After this many attempts, `failed` lists it. */
     attempts?: number;
-    /** How many jobs this does at once. Usually 1. */
+    /** The number of jobs that run at the same time. Default: 1. */
     concurrency?: number;
-    /** How many seconds one attempt may take. */
+    /** The seconds that one attempt may take. */
     limit?: number;
-    /** For how many seconds results stay. Usually a week. */
+    /** The seconds for which results are kept. Default: a week. */
     keep?: number;
 }
 
-/** Jobs that are done although workers and servers die. Jobs and results are strings: JSON, where they are more. */
+/** A work queue whose jobs are done even if workers or servers die. Jobs and results are strings; use JSON for structured data. */
 export interface Queue {
     /**
-     * With a `unique` key it adds nothing while a job with this key waits or is worked on, and returns that one's id.
-     * @returns the job's id, by which `result` finds what came of it
+     * Adds a job. If a job with the same `unique` key is waiting or running, it adds nothing, and returns that job's id.
+     * @returns the job's id, which you can pass to `result`
      */
     add(job: string, options?: JobOptions & Later & { unique?: string }): Promise<bigint>;
-    /** Adds many jobs by few requests, in their order. */
+    /** Adds many jobs in order, with few requests. */
     addAll(jobs: readonly string[], options?: JobOptions & Later): Promise<bigint[]>;
     /**
-     * Adds a job and waits for its result, usually up to 60 seconds; null if there is none in time. Then nobody begins it any more.
-     * @throws {StarlingError} `job-failed` with the error, if it was given up
+     * Adds a job, and waits for its result (default: 60 seconds). Resolves to null if none arrives within the timeout; no worker starts the job after that.
+     * @throws {StarlingError} `job-failed` with the job's error, if it has used all its attempts
      */
     ask(job: string, options?: Waiting): Promise<string | null>;
-    /** Null if it is not there in time. */
+    /** Returns the result of a job, or null if there is none within the timeout. */
     result(id: bigint, options?: Waiting): Promise<string | null>;
-    /** What the job has said last of its progress; null if nobody works on it. */
+    /** Returns the progress that the job last reported, or null if it is not running. */
     progress(id: bigint): Promise<string | null>;
 
     /**
-     * Adds the job again and again, at times in cron's format: `schedule("report", "0 7 * * mon-fri", "weather", { zone: "Europe/Berlin" })`. Say it at each
-     * start: the same again changes nothing, and another one replaces it. What was missed while no worker was there comes once.
+     * Adds the job on a cron schedule, as in `schedule("report", "0 7 * * mon-fri", "weather", { zone: "Europe/Berlin" })`.
+     *
+     * You can call this at every start of your program: an identical schedule changes nothing, and a different one with the same name replaces the old one. If
+     * runs were missed while no worker was running, the job runs once.
      */
     schedule(name: string, cron: string, job: string, options?: JobOptions & { zone?: string }): Promise<void>;
-    /** False if there was none. */
+    /** Removes a schedule. Resolves to false if it does not exist. */
     unschedule(name: string): Promise<boolean>;
     schedules(): Promise<Schedule[]>;
 
     /**
-     * Makes results of jobs until none has come for `timeout`, which is usually for ever. If `make` throws, so does this, and the job returns, unless there
-     * are `attempts`. It may be called again with a job whose worker died; only one result is kept.
+     * Calls `make` for each job, and stores its result, until no job has arrived for `timeout` (default: forever). Without `attempts`, an error of `make` puts
+     * the job back, and `work` throws it. A job may run again if its worker died, but only one result is kept.
      *
-     * After `stop`, or a SIGTERM if the program has no handler of its own, it ends with the jobs at hand.
-     * @returns how many results it made
+     * After `stop`, or after SIGTERM if the program has no handler of its own, it finishes the running jobs and ends.
+     * @returns the number of stored results
      */
     work(make: (job: string, held: HeldJob) => string | Promise<string>, options?: WorkOptions): Promise<number>;
-    /** Ends all `work` of this object after the jobs at hand. */
+    /** Makes all `work` calls of this object end after their running jobs. */
     stop(): void;
-    /** No worker takes a job until `resume`, in no program. */
+    /** Stops all workers from taking jobs until `resume`, including those of other programs. */
     pause(): Promise<void>;
     resume(): Promise<void>;
 
-    /** The jobs that were given up, the oldest first. */
+    /** Returns the jobs that have used all their attempts, the oldest first. */
     failed(): Promise<FailedJob[]>;
     /**
-     * Adds a job again that was given up, with its options.
-     * @returns its new id; null if there is no such job, or another job with its `unique` key waits or is worked on
+     * Adds a failed job again, with its options.
+     * @returns its new id, or null if there is no such job, or if another job with the same `unique` key is waiting or running
      */
     retry(id: bigint): Promise<bigint | null>;
-    /** Removes a job that waits or was given up. False if there is none, or somebody works on it. */
+    /** Deletes a waiting, delayed or failed job. Resolves to false if there is no such job, or if it is running. */
     delete(id: bigint): Promise<boolean>;
 
-    /** The next job, hidden while this process lives; null if there is none in time. `finish` it then. */
+    /**
+     * Takes the next job, which stays hidden while this process is alive. End it with `finish` or `fail`. Resolves to null if no job arrives within the
+     * timeout.
+     */
     take(options?: Waiting): Promise<HeldJob | null>;
-    /** Writes the result and ends the job, as one. False if the job has a result already, or has returned and is another's. */
+    /** Atomically stores the result and ends the job. Resolves to false if the job already has a result, or has returned to the queue. */
     finish(job: Held<[string, Pattern<string>]>, result: string): Promise<boolean>;
     /**
-     * Lets the job come again after a while, or, after so many attempts, gives it up. With an aborted `signal` it comes again at once.
-     * @returns whether it comes again
+     * Records a failed attempt. The job is retried later, unless it has failed `attempts` times. If `signal` is aborted, it is retried at once.
+     * @returns whether the job will be retried
      */
     fail(job: Held<[string, Pattern<string>]>, error: string, attempts: number, signal?: AbortSignal): Promise<boolean>;
 }
 
 export interface Counter {
-    /** Adds a whole number, usually 1, in one step. Returns the new sum. */
+    /** Atomically adds an integer (default: 1). Returns the new value. */
     add(number?: number): Promise<number>;
-    /** 0 if nobody has added anything. */
+    /** Returns the current value, which is 0 if nothing was added yet. */
     value(): Promise<number>;
 }
 
 export interface Limiter {
-    /** Waits until the next call is allowed; who waits longest is first. False if it is not in time. `timeout` is usually for ever. */
+    /** Waits until the next call is allowed. Waiting callers are served in order. Resolves to false if the timeout (default: forever) ends first. */
     wait(options?: Waiting): Promise<boolean>;
 }
 
-/** One holder at a time, who renews the lock until it is released. Soon after its holder's death it is free. */
+/** A distributed lock. Its holder renews it until it is released. If the holder dies, the lock is free after its lease. */
 export interface Lock {
-    /** Waits for the lock. Returns the fencing token, or null if it was not free in time; `timeout` is usually for ever. */
+    /** Waits for the lock. Returns the fencing token, or null if the timeout (default: forever) ends first. */
     acquire(options?: Waiting): Promise<bigint | null>;
-    /** @throws {StarlingError} `lock-lost`, if it was lost before */
+    /**
+     * Releases the lock.
+     * @throws {StarlingError} `lock-lost` if the lock was already lost
+     */
     release(): Promise<void>;
     /**
-     * Holds the lock while `work` runs; null if it was not free in time. Later holders have higher tokens: what the lock protects refuses lower ones than it
-     * has seen, because an old holder may wake up late.
+     * Holds the lock while `work` runs. Resolves to null if the lock is not free within the timeout.
+     *
+     * Later holders get higher tokens. The resource that the lock protects should refuse any token below the highest that it has seen, because a former holder
+     * may wake up late.
      * @throws {StarlingError} `lock-lost` at the end, if the lock was lost while `work` ran
      */
     use<Result>(work: (token: bigint, signal: AbortSignal) => Result | Promise<Result>, options?: Waiting): Promise<Result | null>;
-    /** Aborted when the lock is ours no more, or may not be. Right after this program or its machine has slept, `aborted` is true already. */
+    /** Aborted when the lock is lost, or may be. If it expired while this program or its machine slept, `aborted` is true right after waking. */
     readonly signal: AbortSignal;
-    /** Whether the lock is ours for sure. */
+    /** Whether this object certainly still holds the lock. */
     readonly isHeld: boolean;
 }

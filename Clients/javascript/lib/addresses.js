@@ -2,12 +2,12 @@ import { StarlingError } from "./errors.js";
 
 /** @typedef {{ addresses: string[], cluster?: string, token?: string, requestTimeout?: number }} Found */
 
-/** Whether there are files and an environment; else this is a browser. */
-// @ts-ignore: browsers have none
+/** Whether this runs in Node, which has files and environment variables, rather than in a browser. */
+// @ts-ignore: browsers have no `process`
 export const isNode = globalThis.process?.versions?.node !== undefined;
 
 /**
- * An address as `fetch` wants it, without a slash at its end.
+ * Normalizes an address to a URL for `fetch`, without a trailing slash.
  * @param {string} address
  */
 export function base(address) {
@@ -15,13 +15,13 @@ export function base(address) {
         const url = new URL(address.includes("://") ? address : `http://${address}`);
         if (/^https?:$/.test(url.protocol) && !url.username) return url.origin + url.pathname.replace(/\/$/, "");
     } catch {
-        // said below
+        // The error is thrown below.
     }
     throw new StarlingError("malformed", `"${address}" is not the address of a server, such as http://localhost:7480`);
 }
 
 /**
- * The addresses, and those of all other servers if one is a member's own: behind a proxy others cannot be reached.
+ * Adds the addresses of all other members, but only if a given address is a member's own. Behind a proxy, the others cannot be reached.
  * @param {string[]} addresses
  * @param {{ http?: string }[]} members
  */

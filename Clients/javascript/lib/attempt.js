@@ -2,23 +2,23 @@ import { later } from "./clock.js";
 import { read, reason, said } from "./replies.js";
 import { onAbort } from "./signals.js";
 
-/** The request may have been done, for all that the one who answers knows. */
+/** Statuses that leave open whether the request was done. */
 const UNCLEAR = new Set([502, 504]);
 /** Errors that end a request before it is sent. */
 const UNSENT = new Set(["ECONNREFUSED", "ENOTFOUND", "EAI_AGAIN"]);
 
 /**
- * `isLate`: no answer came in time, or the server fell silent (`isSilent`).
+ * The outcome of one attempt. `isLate` means that no response came in time, or that the server fell silent (`isSilent`).
  * @typedef {{ reply?: import("./replies.js").Reply, problem: string, isLate?: boolean, isSilent?: boolean, mayBeDone: boolean }} Outcome
  */
 
 /**
- * Sends a request once. It has ended when this returns, so its next attempt is the only copy.
+ * Sends a request once. The request has ended when this returns, so a retry never runs in parallel with it.
  * @param {import("./machines.js").Machine} machine
  * @param {string} path
  * @param {RequestInit} init
  * @param {{ seconds: number, most?: number, signal?: AbortSignal }} limits
- *     `seconds`: the time for an answer. A slow link gets more while large bodies are under way, but not more than `most` in all
+ *     `seconds`: the timeout. It grows while large bodies are in flight on a slow link, up to `most`
  * @returns {Promise<Outcome>}
  */
 export async function attempt({ address, fetch, pulse }, path, init, { seconds, most = seconds, signal }) {
@@ -38,7 +38,7 @@ export async function attempt({ address, fetch, pulse }, path, init, { seconds, 
         const more = isArriving ? Math.min(seconds, most - given) : 0;
         isArriving = false;
         given += Math.max(more, 0);
-        // If this process was held up, the answer may lie there: so it is looked for once more.
+        // If this process was blocked, the response may already have arrived. Give the event loop one more turn to deliver it.
         end = more > 0 ? later(more, expire) : later(0.001, () => giveUp(`no answer within ${Math.round(given)} s`));
     };
     let end = later(given, expire);

@@ -1,23 +1,23 @@
 import { StarlingError } from "./errors.js";
 import { decodeResults, encodeStep } from "./transactions.js";
 
-/** As much as one transaction writes: it has room for 1,000 steps and 1 MiB. */
+/** The limits of one transaction, which may have 1,000 steps and 1 MiB. */
 const MOST_TUPLES = 1000;
 const MOST_BYTES = 900_000;
 
 /** @typedef {{ lease?: number, delay?: number, at?: Date | number, signal?: AbortSignal, atOnce?: number }} Options */
 
 /**
- * Writes many tuples by few requests, in their order.
+ * Writes many tuples in order, with few requests.
  * @param {import("./store.js").Store} store
  * @param {string} space
  * @param {readonly (readonly unknown[])[]} tuples
- * @param {Options} options `atOnce`: so many are written as one
+ * @param {Options} options `atOnce`: the maximum number of tuples in one transaction
  * @returns {Promise<{ id: bigint, position: string }[]>}
  */
 export async function writeAll(store, space, tuples, { signal, atOnce = MOST_TUPLES, ...when } = {}) {
     if (!Array.isArray(tuples)) throw new StarlingError("malformed", `writeAll takes an array of tuples, not ${typeof tuples}`);
-    // All are looked at first, so that a wrong one is named before any is written.
+    // Encode all tuples first, so that an invalid one is reported before any is written.
     const steps = Array.from(tuples, (tuple, index) => {
         try {
             return encodeStep({ write: { space, tuple, ...when } });
@@ -34,7 +34,7 @@ export async function writeAll(store, space, tuples, { signal, atOnce = MOST_TUP
 }
 
 /**
- * So many steps at the most, and so many bytes unless a single one has more.
+ * Splits the steps into batches of at most `most` steps and `MOST_BYTES` bytes. A larger step gets its own batch.
  * @param {string[]} steps
  * @param {number} most
  */

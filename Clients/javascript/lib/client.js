@@ -14,7 +14,7 @@ import { decodeResults, encodeTransaction } from "./transactions.js";
 /** @typedef {import("./session.js").FailureTuple} FailureTuple */
 /** @typedef {import("./addresses.js").Found} Found */
 
-/** Spaces and transactions, of a client or of one session. */
+/** The spaces and transactions of a client or of one session. */
 export class Tuplespace {
     /** @param {Store} store */
     constructor(store) {
@@ -42,7 +42,7 @@ export class Tuplespace {
 
 }
 
-/** A cluster. `connect` makes it. */
+/** A client of one cluster. Create one with `connect`. */
 export class Client extends Tuplespace {
     /** @param {string} name */
     queue(name) {
@@ -79,21 +79,21 @@ export class Client extends Tuplespace {
         return new Limiter(this, name, calls, seconds);
     }
 
-    /** Ends all sessions of this client: what it holds returns to its place. */
+    /** Ends all sessions of this client, so that its held tuples return to their spaces. */
     async close() {
         await this.store.close();
     }
 
     /**
-     * A session of its own, which is kept until it is ended.
-     * @param {{ timeout?: number, leaving?: readonly FailureTuple[] }} options `leaving`: what the cluster writes if this process dies
+     * Opens a separate session, which stays open until it is ended.
+     * @param {{ timeout?: number, leaving?: readonly FailureTuple[] }} options `leaving`: the tuples that the cluster writes if this process dies
      */
     async openSession({ timeout = this.store.sessionTimeout, leaving = [] } = {}) {
         return new TupleSession(this.store.servers, await Session.open(this.store.servers, timeout, leaving));
     }
 }
 
-/** All that is done in it belongs together: when it ends, what it holds returns, and if its process dies, its last will is written. */
+/** An explicit session. Its held tuple returns when it ends, and the cluster writes its failure tuples if the process dies. */
 export class TupleSession extends Tuplespace {
     #session;
 
@@ -106,20 +106,20 @@ export class TupleSession extends Tuplespace {
         this.#session = session;
     }
 
-    /** Aborted when the cluster has ended it. */
+    /** Aborted when the session has ended at the cluster. */
     get signal() {
         return this.#session.lost;
     }
 
     /**
-     * Sets another last will.
+     * Replaces the failure tuples.
      * @param {readonly FailureTuple[]} tuples
      */
     async leave(tuples) {
         await this.#session.leave(tuples);
     }
 
-    /** Ends it without the last will. */
+    /** Ends the session without writing its failure tuples. */
     async end() {
         await this.store.close();
     }
@@ -135,7 +135,7 @@ export class TupleSession extends Tuplespace {
  */
 
 /**
- * @param {string | Settings} [settings] an address, or more
+ * @param {string | Settings} [settings] an address, or an object with settings
  * @returns {Promise<Client>}
  */
 export async function connect(settings = {}) {

@@ -1,17 +1,17 @@
 import { onAbort } from "./signals.js";
 
-/** Milliseconds that Node and browsers count in one timer. Longer ones would fire at once. */
+/** The longest delay of a timer in Node and browsers, in milliseconds. A longer one would fire at once. */
 const LONGEST_TIMER = 2 ** 31 - 1;
 
 /**
- * Milliseconds on a clock that nobody sets, the same in all threads. On Linux it stands still while the machine sleeps.
- * It uses nothing outside of itself, because `keeper.js` sends its text to a thread.
+ * Returns monotonic milliseconds, which are the same in all threads. On Linux this clock stops while the machine sleeps. The function must be self-contained,
+ * because `thread.js` sends its source to a thread.
  * @returns {number}
  */
 export const steady = () => (typeof process === "object" && process.hrtime?.bigint ? Number(process.hrtime.bigint()) / 1e6 : performance.timeOrigin + performance.now());
 
 /**
- * A point in time on both clocks of a machine: the one that people set, which goes on while the machine sleeps, and the steady one.
+ * A point in time on two clocks: the wall clock, which keeps running while the machine sleeps, and the monotonic one.
  * @typedef {{ date: number, steady: number }} Moment
  */
 
@@ -19,17 +19,17 @@ export const steady = () => (typeof process === "object" && process.hrtime?.bigi
 export const now = () => ({ date: Date.now(), steady: steady() });
 
 /**
- * Seconds since then, by the clock that saw more of them. So a sleep counts, and a clock that was set back does no harm.
+ * Returns the seconds since a moment, by the clock that has advanced more. So sleep counts, and setting the wall clock back does no harm.
  * @param {Moment} moment
  */
 export const since = (moment) => Math.max(Date.now() - moment.date, steady() - moment.steady) / 1000;
 
 /**
- * Calls back after any time, also one that is longer than a timer can count.
+ * Like `setTimeout`, but in seconds, and for delays of any length.
  * @param {number} seconds
  * @param {() => void} callback
- * @param {{ mayEnd?: boolean }} options `mayEnd`: Node need not go on for this
- * @returns {() => void} stops it
+ * @param {{ mayEnd?: boolean }} options `mayEnd`: the timer does not keep Node running
+ * @returns {() => void} a function that cancels the timer
  */
 export function later(seconds, callback, { mayEnd = false } = {}) {
     /** @type {any} */
@@ -45,7 +45,7 @@ export function later(seconds, callback, { mayEnd = false } = {}) {
 
 /**
  * @param {number} seconds
- * @param {AbortSignal} [signal] ends it early, with its reason
+ * @param {AbortSignal} [signal] ends the pause early, with the signal's reason
  * @param {{ mayEnd?: boolean }} [options]
  * @returns {Promise<void>}
  */

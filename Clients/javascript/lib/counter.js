@@ -2,7 +2,7 @@ import { any, bind, bound } from "./templates.js";
 
 const SPACE = "counters";
 
-/** A number that many change at once: `["counter", name, number]` in the space `counters`. */
+/** A counter that many clients can change at the same time. It is stored as `["counter", name, number]` in the space `counters`. */
 export class Counter {
     #client;
     #name;
@@ -17,9 +17,9 @@ export class Counter {
     }
 
     /**
-     * Adds a whole number in one step.
+     * Atomically adds an integer.
      * @param {number} number
-     * @returns {Promise<number>} the new sum
+     * @returns {Promise<number>} the new value
      */
     async add(number = 1) {
         const read = { space: SPACE, template: ["counter", this.#name, bind("sum", BigInt)] };
@@ -29,7 +29,7 @@ export class Counter {
         return before ? Number(BigInt(before.fields[2]) + BigInt(number)) : number;
     }
 
-    /** @returns {Promise<number>} 0 if nobody has added anything */
+    /** @returns {Promise<number>} 0 if nothing was added yet */
     async value() {
         return (await this.#client.space(SPACE).read(["counter", this.#name, any(Number)]))?.[2] ?? 0;
     }

@@ -1,6 +1,6 @@
 import { StarlingError } from "./errors.js";
 
-// When a schedule is due: the five fields of cron, in a time zone. Tests/Clients/cron.json has what all languages agree on.
+// Computes when a schedule is due, from the five fields of cron and a time zone. All clients must pass Tests/Clients/cron.json.
 
 const SHORT = new Map([
     ["@hourly", "0 * * * *"],
@@ -17,7 +17,7 @@ const FIELDS = [
     { name: "day of the week", least: 0, most: 7, words: "sun mon tue wed thu fri sat" },
 ];
 const DAY = 86_400_000;
-/** Days until the 29th of February has been each day of the week. */
+/** The days within which 29 February falls on each day of the week. */
 const HORIZON = 41 * 366;
 
 /** @param {string} problem */
@@ -35,7 +35,7 @@ export class Cron {
     /**
      * @param {string} text
      * @param {string} zone such as `Europe/Berlin`
-     * @throws {StarlingError} `malformed` if it says nothing, or never comes
+     * @throws {StarlingError} `malformed` if the schedule is invalid, or is never due
      */
     constructor(text, zone = "UTC") {
         const fields = (SHORT.get(String(text).trim().toLowerCase()) ?? String(text)).trim().split(/\s+/);
@@ -45,7 +45,7 @@ export class Cron {
         const matched = fields.map((field, index) => numbers(field, FIELDS[index]));
         [this.#minutes, this.#hours, this.#days, this.#months, this.#weekdays] = matched;
         if (matched[4].has(7)) matched[4].add(0);
-        // If both are restricted, either may match.
+        // If both day fields are restricted, a day matches if one of them does.
         this.#isEither = !fields[2].startsWith("*") && !fields[4].startsWith("*");
         this.#zone = new Zone(zone);
         if (this.#dates(Date.UTC(2000, 0, 1)).next().done) throw malformed(`"${text}" never comes: no such month has that day`);
@@ -53,7 +53,7 @@ export class Cron {
 
     /**
      * @param {number} after ms since 1970
-     * @returns {number} the first due time later than that
+     * @returns {number} the first due time after `after`
      */
     next(after) {
         const local = after + this.#zone.offset(after);
@@ -62,7 +62,7 @@ export class Cron {
             for (const hour of [...this.#hours].sort(ascending)) {
                 for (const minutes of [...this.#minutes].sort(ascending)) {
                     const wall = day + hour * 3_600_000 + minutes * 60_000;
-                    // What a change of the clock repeats is due the first time only.
+                    // A time that occurs twice when the clock is set back is due only the first time.
                     const due = wall < minute ? 0 : this.#zone.instant(wall);
                     if (due > after) return due;
                 }
@@ -72,8 +72,8 @@ export class Cron {
     }
 
     /**
-     * All days that match.
-     * @param {number} first as if it were in UTC
+     * Yields all matching days.
+     * @param {number} first the first day, in local time as if it were UTC
      */
     *#dates(first) {
         for (let day = first; day < first + HORIZON * DAY; day += DAY) {
@@ -92,7 +92,7 @@ export class Cron {
 const ascending = (one, other) => one - other;
 
 /**
- * The numbers that a field matches.
+ * Returns the numbers that a field matches.
  * @param {string} field
  * @param {typeof FIELDS[number]} kind
  */
@@ -107,14 +107,14 @@ function numbers(field, { name, least, most, words }) {
     };
     const matched = /** @type {Set<number>} */ (new Set());
     for (const part of field.split(",")) {
-        // A step needs a range: people disagree on what 5/10 means.
+        // A step needs a range, because implementations of cron disagree on what 5/10 means.
         const [, all, from, to, step = "1"] = /^(?:(\*)|(\w+)(?:-(\w+))?)(?:\/(\d+))?$/.exec(part) ?? [];
         if ((!all && !from) || (from && !to && part.includes("/")) || Number(step) === 0) {
             throw malformed(`the ${name} is a number, a range such as 1-5, or either with a step such as */15 or 1-9/2, and not "${part}"`);
         }
         const first = all ? least : number(from);
         let last = all ? most : number(to ?? from);
-        // Sunday ends a week as well as it begins one.
+        // Sunday can also end a range, as in fri-sun.
         if (most === 7 && last === 0 && first > 0) last = 7;
         if (first > last) throw malformed(`the ${name} "${part}" ends before it begins`);
         for (let each = first; each <= last; each += Number(step)) matched.add(each);
@@ -122,7 +122,7 @@ function numbers(field, { name, least, most, words }) {
     return matched;
 }
 
-/** What clocks on the wall show. Their times are ms since 1970 as if they were in UTC. */
+/** A time zone. Local times are represented as ms since 1970, as if they were in UTC. */
 class Zone {
     #format;
 
@@ -138,7 +138,7 @@ class Zone {
     }
 
     /**
-     * How far the clocks are ahead of UTC.
+     * Returns the offset from UTC at this time, in milliseconds.
      * @param {number} time
      */
     offset(time) {
@@ -147,11 +147,11 @@ class Zone {
     }
 
     /**
-     * When clocks show this for the first time. If they skip it, the moment behind the gap.
+     * Returns the first instant with this local time. If daylight saving skips the time, returns the instant after the gap.
      * @param {number} wall
      */
     instant(wall) {
-        // A day before and after, beyond any change of the clock.
+        // Any change of the offset lies between a day before and a day after.
         let [before, behind] = [wall - DAY, wall + DAY];
         const offsets = [this.offset(before), this.offset(behind)];
         const shown = offsets.map((offset) => wall - offset).filter((time) => time + this.offset(time) === wall);

@@ -1,9 +1,10 @@
 /** @typedef {(url: string, init: RequestInit) => Promise<Response>} Fetch */
 
 /**
- * Node's `fetch` shares its connections among all addresses of a name, so a client could neither notice nor avoid a dead one.
- * This returns a function that makes a `fetch` for one IP address, which sends the URL's name in `Host` and checks the certificate against it.
- * It uses nothing outside of itself, because `thread.js` sends its text to a thread.
+ * Returns a factory of `fetch` functions that connect to one IP address. They send the URL's name in `Host`, and check the certificate against it. Node's own
+ * `fetch` shares its connections among all addresses of a name, so a client could neither notice nor avoid a dead one.
+ *
+ * The function must be self-contained, because `thread.js` sends its source to a thread.
  * @param {any} http `node:http`
  * @param {any} https `node:https`
  * @param {any} zlib `node:zlib`
@@ -26,14 +27,14 @@ export function direct(http, https, zlib) {
                 if (done) controller.close();
                 else controller.enqueue(value);
             },
-            // A complete answer leaves its connection usable.
+            // A complete response leaves its connection usable.
             cancel: () => void (incoming.complete ? incoming.resume() : incoming.destroy()),
         });
         return new Response(status === 204 || status === 205 ? null : stream, { status, headers });
     }
 
     return (ip) => {
-        // Idle connections stay as long as those of `fetch`.
+        // Keep idle connections as long as `fetch` does.
         const options = { keepAlive: true, timeout: 4000 };
         const [plain, secure] = [new http.Agent(options), new https.Agent(options)];
         return (text, { method, headers, body, signal }) =>

@@ -1,4 +1,4 @@
-/** What went wrong: `code` is for programs, `message` for people. The codes are those of docs/programming/http.md, and a few of this client. */
+/** An error with a `code` for programs and a `message` for people. docs/programming/http.md lists the codes; this client adds a few. */
 export class StarlingError extends Error {
     /**
      * @param {string} code
@@ -9,9 +9,9 @@ export class StarlingError extends Error {
         super(message, cause === undefined ? undefined : { cause });
         this.name = "StarlingError";
         this.code = code;
-        /** The HTTP status, if a server said this. */
+        /** The HTTP status, if the error came from a server. */
         this.status = status;
-        /** Whether what was asked for may have been done all the same. */
+        /** Whether the request may have taken effect despite the error. */
         this.mayBeDone = mayBeDone;
         /** The minimum seconds before the next attempt, if the cluster is overloaded. */
         this.retryAfter = retryAfter;
@@ -19,14 +19,14 @@ export class StarlingError extends Error {
 }
 
 /**
- * Whether an error is the server's of this code.
+ * Whether an error is a `StarlingError` with one of these codes.
  * @param {unknown} error
  * @param {...string} codes
  */
 export const isCode = (error, ...codes) => error instanceof StarlingError && codes.includes(error.code);
 
 /**
- * The seconds that an error asks us to wait, if the cluster is overloaded.
+ * Returns the seconds that an error asks the client to wait, if the cluster is overloaded.
  * @param {unknown} error
  */
 export const retryAfterOf = (error) => (error instanceof StarlingError ? error.retryAfter : undefined);

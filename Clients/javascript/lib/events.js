@@ -6,18 +6,15 @@ import { onAbort } from "./signals.js";
 import { converted, encodeTemplate } from "./templates.js";
 import { decode } from "./values.js";
 
-/** Seconds without a word after which the next server is asked. They begin with a comment, and say something every 15. */
+/** Seconds of silence after which the next server is tried. A stream begins with a comment, and has a heartbeat every 15 seconds. */
 const BEGINNING = 5;
 const SILENCE = 20;
-/** Streams in a row that did not even begin, until somebody seems to hold them back. */
+/** After this many streams in a row that never began, the client assumes that a proxy buffers them. */
 const MOST_HELD_BACK = 3;
 /** Seconds that a stream must work before its next failure counts as the first one. */
 const STEADY = 2;
 
-/**
- * The changes of tuples that match, in their order, without a gap or a repeat, also when servers die. `position` is where it stands: the same loop goes
- * on there in another process.
- */
+/** The changes of matching tuples, in order, without gaps or duplicates, even if servers fail. Another process can resume at `position`. */
 export class Events {
     #servers;
     #path;
@@ -25,7 +22,7 @@ export class Events {
     #signal;
     #beginning;
     #silence;
-    /** Streams in a row that did not begin. */
+    /** The number of streams in a row that never began. */
     #heldBack = 0;
 
     /**
@@ -33,7 +30,7 @@ export class Events {
      * @param {string} path of the space
      * @param {readonly unknown[]} template
      * @param {{ from?: string, signal?: AbortSignal, beginning?: number, silence?: number }} options
-     *     `beginning`: seconds until a server has begun to answer; `silence`: seconds without a word after that
+     *     `beginning`: the timeout for the start of the stream; `silence`: the timeout between its pieces
      */
     constructor(servers, path, template, { from, signal, beginning = BEGINNING, silence = SILENCE } = {}) {
         this.#beginning = beginning;
@@ -42,13 +39,13 @@ export class Events {
         this.#path = path;
         this.#template = template;
         this.#signal = signal;
-        /** Everything up to here was given. */
+        /** The position up to which all events were delivered. */
         this.position = from;
     }
 
-    /** Sets the position from which it begins, if none was given. After that nothing can be missed. */
+    /** Fixes the starting position if none was given, so that no later event is missed. */
     async start() {
-        // Any read tells where the order is; this one looks at no more than an index.
+        // Any read returns the current position. This one is cheap, because it needs only an index.
         this.position ??= (await this.#servers.ask("POST", `${this.#path}/count`, { body: '{"template":[{"symbol":"starling"}]}', signal: this.#signal })).position;
     }
 
@@ -67,7 +64,7 @@ export class Events {
                 for await (const { id, event, data } of this.#messages(machine, connection)) {
                     hasBegun = true;
                     if (event === "error") {
-                        // The server stops, or is cut off, or we were slow: if what follows is gone for good, the next one says so with 410.
+                        // The server is stopping or cut off, or this client was too slow. If events are lost, the next server responds with 410.
                         if (["busy", "no-leader", "position-gone"].includes(data.code)) {
                             this.#servers.machines.leave(machine);
                             if (data.code === "busy") retryAfter = waitFor(503, null, data);
@@ -80,7 +77,7 @@ export class Events {
                 }
             } catch (error) {
                 this.#signal?.throwIfAborted();
-                // The connection broke, or another server may take us.
+                // Retry if the connection broke, or if another server may accept the subscription.
                 if (error instanceof StarlingError && !PASSING.has(error.status ?? 0)) throw error;
                 retryAfter = retryAfterOf(error);
             } finally {
@@ -124,7 +121,7 @@ export class Events {
 }
 
 /**
- * A server-sent event. Heartbeats have only an id.
+ * Parses a server-sent event. A heartbeat has only an id.
  * @param {string} block
  */
 function message(block) {

@@ -5,9 +5,9 @@ import { dirname, resolve } from "node:path";
 import { base } from "./addresses.js";
 import { StarlingError } from "./errors.js";
 
-// Finds a cluster as the command line does: by the environment, the config file, what `starling demo` and `starling login` saved, or this machine's server.
+// Finds a cluster as the command line does: from the environment, the config file, a saved demo or login, or this machine's server.
 
-/** @typedef {{ text: string, rank: number, from: string }} Setting the lower the rank, the more it counts */
+/** @typedef {{ text: string, rank: number, from: string }} Setting a lower rank has a higher precedence */
 /** @typedef {Record<string, Setting | undefined>} Settings */
 
 const SETTINGS = ["servers", "client-file", "token", "token-file", "web", "request-timeout"];
@@ -17,7 +17,7 @@ const FROM_CALL = 0, FROM_ENVIRONMENT = 1, FROM_FILE = 2, SAVED = 3;
 const OF_MACHINE = "/etc/starling/client.json";
 
 /**
- * @param {string[]} addresses that the program names; then only a token is looked for
+ * @param {string[]} addresses those that the program gave. If there are any, only a token is looked up
  * @param {string} [clientFile]
  * @returns {Promise<import("./addresses.js").Found>}
  */
@@ -26,7 +26,7 @@ export async function findCluster(addresses, clientFile) {
     if (clientFile) settings["client-file"] = { text: clientFile, rank: FROM_CALL, from: "clientFile" };
     const requestTimeout = readSeconds(settings["request-timeout"]);
     if (addresses.length) {
-        // What was saved is of the saved cluster, whose address may be another.
+        // A saved token belongs to the saved cluster, which may have another address.
         const isKnown = settings.web && addresses.includes(base(settings.web.text));
         return { addresses, requestTimeout, token: await readToken(settings, isKnown ? SAVED : FROM_FILE) };
     }
@@ -37,14 +37,14 @@ export async function findCluster(addresses, clientFile) {
             "no cluster is known: start `starling demo`, which saves its client file for you, or name a client file with STARLING_CLIENT_FILE, or a server with STARLING_WEB=http://HOST:7480",
         );
     }
-    // A saved login is of these servers, or of what was saved with it.
+    // A saved login is valid only for these servers, or for the cluster that was saved with it.
     const token = await readToken(settings, place.rank === SAVED || place === settings.servers ? SAVED : FROM_FILE);
     if (place === settings.web) return { addresses: [base(place.text)], requestTimeout, token };
     return { ...(await readClientFile(settings, place)), requestTimeout, token };
 }
 
 /**
- * The one that counts most; of equals the first.
+ * Returns the setting with the highest precedence. Among equals, the first one wins.
  * @param {Settings} settings
  * @param {...string} names
  */
@@ -74,7 +74,7 @@ async function readSettings(environment) {
     set("client-file", context?.["client-file"], SAVED, `${folder}/context.json`);
     if (!context && (await textIfAny(OF_MACHINE))) set("client-file", OF_MACHINE, SAVED, "this machine's own server");
     const login = await savedJSON(`${folder}/login.json`);
-    // A token is good at one cluster only.
+    // A saved token is valid only for the cluster that issued it.
     if (login && !settings.token && !settings["token-file"] && login.servers === settings.servers?.text) {
         set("token", login.token, SAVED, `${folder}/login.json`);
         set("web", login.web, SAVED, `${folder}/login.json`);
@@ -88,13 +88,13 @@ function isOver(pid) {
         if (pid) process.kill(pid, 0);
         return false;
     } catch (error) {
-        // Other errors say that the process belongs to somebody else.
+        // Other errors mean that the process exists, but belongs to another user.
         return /** @type {{ code?: unknown }} */ (error).code === "ESRCH";
     }
 }
 
 /**
- * Of a YAML file only what a config file has: names with plain values, or lists of them.
+ * Parses the subset of YAML that a config file uses: names with plain values, or with lists of them.
  * @param {string} text
  */
 function readConfig(text) {
@@ -119,7 +119,7 @@ function plain(value) {
 
 /**
  * @param {Settings} settings
- * @param {number} lowest rank that is believed
+ * @param {number} lowest the rank of the least trusted source that may supply the token
  */
 async function readToken(settings, lowest) {
     const setting = first(settings, "token-file", "token");
@@ -139,7 +139,7 @@ function readSeconds(setting) {
 
 /**
  * @param {Settings} settings
- * @param {Setting} place that names the servers: the file itself, or some that are in it
+ * @param {Setting} place the setting that names the servers: the client file itself, or a list of some of its servers
  */
 async function readClientFile(settings, place) {
     const setting = settings["client-file"];

@@ -3,22 +3,22 @@ import { backoff } from "./backoff.js";
 import { now, pause, since } from "./clock.js";
 import { PASSING } from "./replies.js";
 
-/** Seconds for which a server that says nothing is greeted. */
+/** Seconds for which the client waits for a silent server. */
 const SILENCE = 5;
-/** How often an address is greeted whose answers break off. */
+/** The maximum number of attempts at an address whose responses fail. */
 const GREETINGS = 4;
-/** Seconds until the next IP address of a name is greeted beside one that does not answer (RFC 8305, section 5). */
+/** Seconds until the next IP address of a name is tried in parallel with one that has not answered yet (RFC 8305, section 5). */
 const HEAD_START = 0.25;
 
 /** @typedef {import("./machines.js").Machine} Machine */
 /** @typedef {{ machine: Machine, outcome: import("./attempt.js").Outcome }} Failed */
 
 /**
- * Asks all addresses at once who they are.
+ * Asks all machines at once for the cluster's status.
  * @param {Machine[]} machines
  * @param {Record<string, string>} headers
- * @param {{ timeout: number, isLastTry?: boolean }} limits `timeout`: seconds for which an overloaded cluster is asked. `isLastTry`: one attempt each
- * @returns {Promise<{ machine: Machine, json: any }>} the first answer
+ * @param {{ timeout: number, isLastTry?: boolean }} limits `timeout`: seconds for which an overloaded cluster is retried. `isLastTry`: one attempt each
+ * @returns {Promise<{ machine: Machine, json: any }>} the first response
  * @throws {AggregateError} with a `Failed` for each machine
  */
 export async function greet(machines, headers, { timeout, isLastTry = false }) {
@@ -32,7 +32,7 @@ export async function greet(machines, headers, { timeout, isLastTry = false }) {
      */
     async function greetOne(machine, passTurn) {
         const next = backoff();
-        // There need not be another address: a busy server may be silent for a moment, and one behind a proxy may die just now.
+        // Retry, because this may be the only address: a busy server may be silent for a moment, and one behind a proxy may have just died.
         for (let attempts = 1; ; attempts++) {
             const outcome = await attempt(machine, "/v1/cluster", { headers }, { seconds: SILENCE, signal });
             const { reply, isLate, mayBeDone } = outcome;
@@ -60,7 +60,7 @@ export async function greet(machines, headers, { timeout, isLastTry = false }) {
     try {
         return await Promise.any(greetings);
     } finally {
-        // A greeting that waits for a dead machine would keep Node from ending.
+        // A request that still waits for a dead machine would keep Node from exiting.
         met.abort();
     }
 }

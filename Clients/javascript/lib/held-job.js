@@ -7,22 +7,22 @@ import { onAbort } from "./signals.js";
 import { any, bind, bound, idOf } from "./templates.js";
 import { encodeTransaction } from "./transactions.js";
 
-/** Seconds until a job that failed comes again for the first time, and at the most; each pause is twice as long as the one before. */
+/** Seconds before the first retry of a failed job, and the maximum. The delay doubles with each failure. */
 const PAUSE = 1;
 const LONGEST_PAUSE = 300;
 
 /** @typedef {import("./job.js").Spaces} Spaces */
 /** @typedef {import("./transactions.js").Step} Step */
 
-/** A job that this program works on. However it ends, what is said of it as a running one goes, too. */
+/** A job that this program is working on. Every way of ending it also removes its record in `NAME running`. */
 export class HeldJob extends Held {
     #client;
     #spaces;
     /** @type {AbortSignal | undefined} */
     #limited;
-    /** Whether a refusal was of what we write ourselves, and not of steps that the program wants. */
+    /** Whether the final steps are the queue's own, rather than steps that the program passed to `finish`. */
     #isOurs = false;
-    /** Which attempt this is, from 1. */
+    /** The number of this attempt, starting at 1. */
     attempt = 1;
 
     /**
@@ -30,7 +30,7 @@ export class HeldJob extends Held {
      * @param {import("./store.js").Hold} hold
      * @param {Spaces} spaces
      * @param {{ id: string, tuple: any[] }} found
-     * @param {boolean} hasDied whether its last worker has died with it
+     * @param {boolean} hasDied whether the job's previous worker died while it held the job
      */
     constructor(client, hold, spaces, found, hasDied) {
         super(client.store, hold, `/v1/spaces/${encodeURIComponent(spaces.name("jobs"))}`, found, found.tuple);
@@ -40,13 +40,13 @@ export class HeldJob extends Held {
         this.hasDied = hasDied;
     }
 
-    /** Aborted when the job is another's, or its time is over: nobody wants its result any more. */
+    /** Aborted when another worker has the job, or the job has exceeded its time limit. In that case the result will be discarded. */
     get signal() {
         return this.#limited ?? super.signal;
     }
 
     /**
-     * Ends the signal after a time.
+     * Sets a time limit, after which the signal is aborted.
      * @param {number} seconds
      * @returns {() => void} to call when the attempt is over
      */
@@ -58,10 +58,10 @@ export class HeldJob extends Held {
             if (lost.aborted || since(began) > seconds) end();
         });
         this.#limited = controller.signal;
-        // The timer keeps Node running, because the job may wait for something that never comes. It may fire a moment early, and nothing looks again
-        // later: so it ends the attempt without asking the clocks.
+        // The timer keeps Node running, because the job may wait for something that never happens. It may fire slightly early, and nothing checks again later,
+        // so it ends the attempt without reading the clocks.
         const [forget, stop] = [onAbort(lost, end), later(seconds, end)];
-        // Should this thread compute for ever, the job returns without it.
+        // If this thread is blocked forever, the session expires and the job returns.
         this.hold.session.keepFor(seconds);
         return () => {
             forget();
@@ -71,7 +71,7 @@ export class HeldJob extends Held {
     }
 
     /**
-     * Says how far it is, for `queue.progress`. Functions may take it out of the job.
+     * Reports the job's progress, which `queue.progress` returns. It is an arrow function, so that callers can destructure it.
      * @param {string} text
      */
     progress = async (text) => {
@@ -92,7 +92,7 @@ export class HeldJob extends Held {
     /** @param {...Step} steps */
     async finishUnlessDone(...steps) {
         const isFirst = await super.finishUnlessDone(...steps, ...this.#traces);
-        // Somebody was faster, so nothing was done: only the traces are left.
+        // Another worker finished first, so the transaction did nothing. Remove the job's records.
         if (!isFirst) await this.#client.run([{ steps: this.#traces }]);
         return isFirst;
     }
@@ -101,26 +101,26 @@ export class HeldJob extends Held {
         return traces(this.#spaces, this.id, this.job);
     }
 
-    /** Others do not count this as an attempt. */
+    /** Puts the job back. This does not count as a failed attempt. */
     async release() {
         await this.#releaseAfter(0);
     }
 
     /** @param {number} delay */
     async #releaseAfter(delay) {
-        // What is said of it is of its new worker then.
+        // The running record now belongs to the job's new worker.
         if (this.isLost) return await this.releaseAfter(0);
-        // Its key stays, for it waits again.
+        // Keep the unique key, because the job will be waiting again.
         const running = traces(this.#spaces, this.id, { ...this.job, unique: undefined });
         await this.releaseAfter(delay, () => this.#client.run([{ steps: running }]));
     }
 
     /**
-     * Ends it with its result.
+     * Ends the job, and stores its result.
      * @param {unknown} result
      * @param {number} [keep] seconds for which the result stays
-     * @returns {Promise<boolean>} false if there was one already
-     * @throws {TypeError | RangeError | StarlingError} `invalid-tuple` for what is no result; then the job is still held
+     * @returns {Promise<boolean>} false if the job already had a result
+     * @throws {TypeError | RangeError | StarlingError} `invalid-tuple` if the result cannot be stored; then the job is still held
      */
     async store(result, keep) {
         const steps = resultSteps(this.#spaces, this.id, this.job, result, keep);
@@ -129,8 +129,8 @@ export class HeldJob extends Held {
     }
 
     /**
-     * The same, and takes the next job by the same request, if one is there.
-     * @param {string} result a short one, as it is written for each kind of job
+     * Like `store`, but also takes the next job, if there is one, in the same request.
+     * @param {string} result must be short, because the request repeats it for each kind of job
      * @param {number | undefined} keep
      * @param {import("./taker.js").Taker} taker
      * @returns {Promise<{ isFirst: boolean, next: HeldJob | null }>}
@@ -140,7 +140,7 @@ export class HeldJob extends Held {
         this.#isOurs = true;
         const hold = await this.finishAndHold([...taker.urgent().map((kind) => ({ ...kind, steps: [...(kind.steps ?? []), ...steps] })), { steps }]);
         if (hold) return { isFirst: true, next: await taker.received(hold) };
-        // There is a result already, or the next job was so large that there was no room for both.
+        // The job already has a result, or the next job is too large for the same transaction.
         try {
             await this.#client.run([{ steps }]);
             return { isFirst: true, next: null };
@@ -152,7 +152,7 @@ export class HeldJob extends Held {
     }
 
     /**
-     * What was refused once would be again. So the job is given up, or if that is refused, too, comes again much later.
+     * Marks the job as failed, because its result would be refused again. If that is refused too, retries the job much later.
      * @param {(method: string, path: string, body: string) => Promise<unknown>} change
      * @param {unknown} error
      */
@@ -171,11 +171,11 @@ export class HeldJob extends Held {
     }
 
     /**
-     * Lets it come again later, or gives it up after so many attempts.
+     * Counts a failed attempt. The job is retried later, unless it has used all its attempts.
      * @param {unknown} error
      * @param {number} attempts
      * @param {{ atOnce?: boolean }} options
-     * @returns {Promise<number | null>} seconds until it comes again; null if it was given up
+     * @returns {Promise<number | null>} the seconds until the retry, or null if the job has used all its attempts
      */
     async fail(error, attempts, { atOnce = false } = {}) {
         const reason = describe(error);
@@ -183,7 +183,7 @@ export class HeldJob extends Held {
         try {
             count = await this.#count(reason);
         } catch (problem) {
-            // Else nobody would get it for as long as this program lives.
+            // Otherwise the job would stay hidden for as long as this program runs.
             await this.release().catch(() => {});
             throw problem;
         }
@@ -197,9 +197,9 @@ export class HeldJob extends Held {
     }
 
     /**
-     * The death of its last worker is a failed attempt, too.
+     * Counts the death of the previous worker as a failed attempt.
      * @param {number} attempts
-     * @returns {Promise<boolean>} whether it was the last one: then the job is given up
+     * @returns {Promise<boolean>} whether it was the last attempt, so that the job has failed
      */
     async countDeath(attempts) {
         const reason = "its worker died";
@@ -213,7 +213,7 @@ export class HeldJob extends Held {
         return true;
     }
 
-    /** Finds out which attempt this is. */
+    /** Sets `attempt` from the number of failed attempts. */
     async countAttempts() {
         this.attempt = 1 + (await this.#errors.count([`${this.id}`, any(String)]));
     }
@@ -223,9 +223,9 @@ export class HeldJob extends Held {
     }
 
     /**
-     * Writes down that an attempt has failed.
+     * Records a failed attempt.
      * @param {string} reason
-     * @returns {Promise<number>} how many have
+     * @returns {Promise<number>} the number of failed attempts
      */
     async #count(reason) {
         await this.#errors.writeTuple([`${this.id}`, reason], { lease: KEPT.errors });

@@ -2,7 +2,7 @@ import { isCode, StarlingError } from "./errors.js";
 import { encodeTransaction } from "./transactions.js";
 import { encodeTuple } from "./values.js";
 
-/** A taken tuple that is not acknowledged yet. Nobody else sees it until it is released, or this process is gone for longer than its session lives. */
+/** A taken tuple that is not acknowledged yet. It is hidden from other clients until it is released or its session expires. */
 export class Held {
     #store;
     #path;
@@ -14,11 +14,11 @@ export class Held {
      * @param {import("./store.js").Hold} hold
      * @param {string} path of its space
      * @param {{ id: string, tuple: any[] }} found
-     * @param {any[]} fields the same, with the types that were asked for
+     * @param {any[]} fields the tuple's fields, converted to the types of the template
      */
     constructor(store, hold, path, { id, tuple }, fields) {
         this.#store = store;
-        /** Where it is held. */
+        /** The session and the sequence number that hold the tuple. */
         this.hold = hold;
         this.#path = path;
         this.#tuple = tuple;
@@ -26,25 +26,25 @@ export class Held {
         this.fields = /** @type {any} */ (fields);
     }
 
-    /** Aborted when the tuple is not ours any more, because the cluster heard nothing of this process for too long. */
+    /** Aborted when the tuple has returned to its space, because the cluster received no heartbeat from this process for too long. */
     get signal() {
         return this.hold.session.lost;
     }
 
-    /** The work is done: the tuple is gone for good. */
+    /** Removes the tuple permanently. */
     async acknowledge() {
         await this.#end(() => this.hold.session.acknowledge(this.hold.sequence));
     }
 
-    /** The tuple returns to its place. */
+    /** Puts the tuple back in its place in the space. */
     async release() {
         await this.releaseAfter(0);
     }
 
     /**
-     * The tuple returns to its place later, whatever becomes of this program.
+     * Puts the tuple back after a delay, even if this program ends before that.
      * @param {number} delay seconds
-     * @param {() => Promise<unknown>} [first] what has to be done before
+     * @param {() => Promise<unknown>} [first] runs before the release
      */
     async releaseAfter(delay, first) {
         await this.#end(async () => {
@@ -53,18 +53,18 @@ export class Held {
         });
     }
 
-    /** Whether it is another's by now: nothing can be done with it any more. */
+    /** Whether the session has expired, so that another client may have the tuple. */
     get isLost() {
         return this.hold.session.lost.aborted;
     }
 
-    /** Whether it was acknowledged, finished or released. */
+    /** Whether the tuple was acknowledged, finished or released. */
     get isOver() {
         return this.#isOver;
     }
 
     /**
-     * The tuple is gone for good, and the steps are done, as one.
+     * Atomically removes the tuple and runs the steps.
      * @param {...import("./transactions.js").Step} steps
      */
     async finish(...steps) {
@@ -72,7 +72,7 @@ export class Held {
     }
 
     /**
-     * The same for steps that fail if somebody has done the work before. Then the tuple is gone, too.
+     * Like `finish`, for steps that fail if the work was already done. In that case it still removes the tuple.
      * @param {...import("./transactions.js").Step} steps
      */
     async finishUnlessDone(...steps) {
@@ -86,9 +86,9 @@ export class Held {
     }
 
     /**
-     * The same by any transaction, which may hold another tuple. Its session is that one's then.
-     * @param {import("./transactions.js").Alternative[]} alternatives of which one is always possible
-     * @returns {Promise<import("./store.js").Hold | null>} null if somebody has done the work before, or a step failed for another reason
+     * Like `finishUnlessDone`, for a transaction that may hold another tuple. That tuple then takes over the session.
+     * @param {import("./transactions.js").Alternative[]} alternatives the last one must have no guard
+     * @returns {Promise<import("./store.js").Hold | null>} null if the work was already done, or a step failed for another reason
      */
     async finishAndHold(alternatives) {
         try {
@@ -101,7 +101,7 @@ export class Held {
 
     /**
      * @param {import("./transactions.js").Alternative[]} alternatives
-     * @param {string[]} done codes of errors after which the tuple is not needed any more
+     * @param {string[]} done codes of errors after which the tuple is not put back
      * @param {boolean} mayHold whether this may hold another tuple
      */
     async #finish(alternatives, done, mayHold = false) {
@@ -112,8 +112,8 @@ export class Held {
                 if (mayHold) return { session, .../** @type {any} */ (await session.hold("/v1/statements", body, { finishing: sequence })) };
                 await session.change("POST", "/v1/statements", body, { finishing: sequence });
             } catch (error) {
-                // The cluster makes the take final before it looks whether the steps are allowed. Had it not, this does.
-                // Of the same request the cluster says the same, so that a step which failed was not done by an earlier attempt either.
+                // The cluster acknowledges the take before it checks whether the steps are allowed. If it has not done so, the next request does. A repeated
+                // request gets the same reply, so a failed step was not done by an earlier attempt either.
                 const isUndone = error instanceof StarlingError && (!error.mayBeDone || isCode(error, "statement-failed"));
                 const isRefused = isUndone && !isCode(error, "session-expired", ...done);
                 if (isRefused) await this.putBack((method, path, body) => session.change(method, path, body, { finishing: sequence }), error);
@@ -123,7 +123,7 @@ export class Held {
     }
 
     /**
-     * Writes the tuple again after the cluster has let go of it.
+     * Writes the tuple again, because it was acknowledged although the steps were refused.
      * @param {(method: string, path: string, body: string) => Promise<unknown>} change
      * @param {unknown} _error why the steps were refused
      * @returns {Promise<unknown>}
@@ -134,7 +134,7 @@ export class Held {
 
     /**
      * @template Result
-     * @param {() => Promise<Result>} last a session that it returns stays in use
+     * @param {() => Promise<Result>} last ends the hold. If it returns a new hold, the session stays in use
      */
     async #end(last) {
         if (this.#isOver) return;
@@ -145,7 +145,7 @@ export class Held {
             if (!result) this.#store.giveBack(session);
             return result;
         } catch (error) {
-            // What it still holds returns.
+            // Release the tuple if the session still holds it.
             this.#store.discard(session, this.hold.sequence);
             throw error;
         }

@@ -2,25 +2,25 @@ import { StarlingError } from "./errors.js";
 import { any, bind, bound, idOf } from "./templates.js";
 import { encodeText, encodeTuple } from "./values.js";
 
-/* oxlint-disable unicorn/no-thenable -- all languages call the option so, and no promise has an array there */
+/* oxlint-disable unicorn/no-thenable -- the option has this name in all languages, and an array is not callable */
 
-// Jobs of a queue NAME as tuples, the same in all languages:
+// The tuples of a queue NAME. The clients for all languages use the same ones:
 //
-//     ["job", what]                           in the space `NAME jobs`, the oldest first
-//     ["job", what, priority, options]        there, too: a job with options
-//     ["tick", schedule's id, due]            there, too: shows when a schedule is due
-//     [job's id, result]                      in `NAME results`, one for each job
-//     [job's id, error]                       in `NAME errors`, one for each attempt that failed
-//     [job's id, what, error]                 in `NAME failed`, for a job that was given up
-//     [job's id, worker, what, progress]      in `NAME running`, while somebody works on it
-//     ["unique", key, job's id]               in `NAME control`, while a job with this key waits or is worked on
-//     ["options", job's id, priority, options, key]     in `NAME control`, for a job with options that was given up. The key may be null
+//     ["job", what]                          in `NAME jobs`, the oldest first
+//     ["job", what, priority, options]       in `NAME jobs`, for a job with options
+//     ["tick", schedule's id, due]           in `NAME jobs`, hidden until the schedule is due
+//     [job's id, result]                     in `NAME results`, one for each job
+//     [job's id, error]                      in `NAME errors`, one for each failed attempt
+//     [job's id, what, error]                in `NAME failed`, for a job that has used all its attempts
+//     [job's id, worker, what, progress]     in `NAME running`, while a worker holds the job
+//     ["unique", key, job's id]              in `NAME control`, while a job with this key is waiting or running
+//     ["options", job's id, priority, options, key]                 in `NAME control`, for a failed job with options. The key may be null
 //     ["schedule", name, cron, zone, what, options], ["paused"]     in `NAME control`
 
-/** Seconds for which these are kept. */
+/** Seconds for which each kind of tuple is kept. */
 export const KEPT = { results: 7 * 86_400, errors: 86_400, failed: 90 * 86_400, running: 7 * 86_400 };
 export const PRIORITIES = ["high", "normal", "low"];
-/** Bytes of text that a transaction writes; it has 1 MiB for all. */
+/** The bytes that one transaction can use for texts. The rest of its 1 MiB is left for the other fields. */
 const MOST_BYTES = 2 ** 20 - 512;
 
 /** @typedef {"jobs" | "results" | "errors" | "failed" | "running" | "control"} Part */
@@ -28,7 +28,7 @@ const MOST_BYTES = 2 ** 20 - 512;
 /** @typedef {{ attempts?: number, limit?: number, keep?: number, unique?: string, then?: string | readonly string[] }} Options */
 /** @typedef {Options & { priority?: string }} JobOptions */
 
-/** A queue's spaces, by what is in them. */
+/** The names of a queue's spaces. */
 export class Spaces {
     /** @param {string} queue */
     constructor(queue) {
@@ -48,7 +48,7 @@ export class Spaces {
 const malformed = (name, value) => new StarlingError("malformed", `${name}, not ${typeof value === "string" ? JSON.stringify(value) : String(value)}`);
 
 /**
- * Refuses what is no number of attempts or of jobs.
+ * Throws unless the value is undefined or a positive integer.
  * @param {string} name
  * @param {unknown} number
  */
@@ -57,7 +57,7 @@ export function checkCount(name, number) {
 }
 
 /**
- * Refuses what is no time above 0.
+ * Throws unless the value is undefined or a positive, finite number.
  * @param {string} name
  * @param {unknown} seconds
  */
@@ -66,7 +66,7 @@ export function checkSeconds(name, seconds) {
 }
 
 /**
- * What is known of a job by its tuple. Programs in other languages write options, too, so only those of the right type count.
+ * Decodes a job's tuple. Ignores options of the wrong type, because clients in other languages write options, too.
  * @param {readonly any[]} fields
  */
 export function readJob([, what, priority = "normal", options = {}]) {
@@ -82,7 +82,7 @@ export function readJob([, what, priority = "normal", options = {}]) {
         keep: time(keep),
         unique: typeof unique === "string" ? unique : undefined,
         then: /** @type {string[]} */ (Array.isArray(then) ? then.filter((name) => typeof name === "string") : []),
-        /** Under which its result is filed. */
+        /** The id under which the result is stored. */
         id: typeof id === "string" ? id : undefined,
     };
 }
@@ -90,7 +90,7 @@ export function readJob([, what, priority = "normal", options = {}]) {
 /** @typedef {ReturnType<typeof readJob>} Job */
 
 /**
- * The tuple of a job. One without options is plain, so that workers of earlier releases do it, too.
+ * Returns a job's tuple. A job without options uses the short form, which is the only one that workers of earlier releases know.
  * @param {unknown} what
  * @param {JobOptions} options
  */
@@ -109,7 +109,7 @@ export function jobTuple(what, { priority = "normal", attempts, limit, keep, uni
 }
 
 /**
- * Steps that remove what is said of a job while it waits or is worked on.
+ * Returns the steps that remove a job's running record and its unique key.
  * @param {Spaces} spaces
  * @param {bigint} id
  * @param {Job} job
@@ -121,8 +121,8 @@ export function traces(spaces, id, { unique }) {
 }
 
 /**
- * Steps that write a result, unless there is one, and the next job of a chain. Refuses what cannot be stored before the cluster does: then it would have
- * let go of the job.
+ * Returns the steps that write a result, unless there is one, and add the next job of a chain. Throws for a result that cannot be stored, because the cluster
+ * would refuse it only after it has acknowledged the job.
  * @param {Spaces} spaces
  * @param {bigint} id
  * @param {Job} job
@@ -149,7 +149,7 @@ export function resultSteps(spaces, id, job, result, keep = KEPT.results) {
 }
 
 /**
- * Steps that give a job up.
+ * Returns the steps that move a job to `NAME failed`.
  * @param {Spaces} spaces
  * @param {bigint} id
  * @param {Job} job
@@ -164,7 +164,7 @@ export function failureSteps(spaces, id, job, error) {
     if (priority !== "normal" || Object.keys(options).length) {
         const tuple = ["options", id, priority, options, unique];
         const size = new TextEncoder().encode(encodeTuple(tuple)).length;
-        // The largest jobs lose their options. Otherwise they could not be given up.
+        // The largest jobs lose their options. Otherwise the transaction would be too large.
         if (size <= room) {
             room -= size;
             steps.push({ write: { space: spaces.name("control"), tuple, lease: KEPT.failed } });
@@ -176,7 +176,7 @@ export function failureSteps(spaces, id, job, error) {
 }
 
 /**
- * The transaction that adds a job again which was given up. A step fails if another job has the unique key.
+ * Returns the transaction that adds a failed job again. A step fails if another job has the same unique key.
  * @param {Spaces} spaces
  * @param {bigint} id
  * @returns {import("./transactions.js").Alternative[]}
@@ -193,13 +193,13 @@ export function retrying(spaces, id) {
     return [
         { guard: options(any(null)), steps },
         { guard: options(bind("key", String)), steps: [...steps, ...key] },
-        // The job has no options, or a worker of an earlier release gave it up.
+        // The job has no options, or it failed at a worker of an earlier release.
         { guard: { take }, steps: [{ write: { space: jobs, tuple: ["job", bound("what")] } }] },
     ];
 }
 
 /**
- * What went wrong, in words that can be stored. Programs throw anything, also what has no words.
+ * Converts an error to a text that can be stored. Programs can throw anything, even values that have no text.
  * @param {unknown} error
  */
 export function describe(error) {
@@ -209,6 +209,6 @@ export function describe(error) {
     } catch {
         text = "an error without words";
     }
-    // Whole characters: half an emoji cannot be stored.
+    // Replace lone surrogates, which cannot be stored.
     return Array.from(text.slice(0, 2000)).slice(0, 1000).join("").replace(/\p{Surrogate}/gu, "\uFFFD");
 }

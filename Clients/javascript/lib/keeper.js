@@ -4,15 +4,16 @@ import { isCode, retryAfterOf } from "./errors.js";
 import { onAbort } from "./signals.js";
 import { startThread } from "./thread.js";
 
-/** Seconds between two looks at what is kept. */
+/** Seconds between two checks of the leases. */
 const LOOK = 0.1;
-/** Seconds after which anything is renewed. The thread's timers cannot count more than 24 days. */
+/** The longest interval between two renewals, in seconds. The thread's timers cannot exceed 24 days. */
 const LONGEST = 86_400;
 
 /** @typedef {import("./lease.js").Lease} Lease */
 
 /**
- * Renews leases in time. A thread of its own does it, so that they live while this one computes. Should the thread fail, or its requests, this one does it.
+ * Renews leases in time. It uses a separate thread, so that they stay alive while the main thread computes. If that thread or its requests fail, the main
+ * thread renews them.
  */
 export class Keeper {
     #servers;
@@ -21,7 +22,7 @@ export class Keeper {
     /** @type {Promise<void> | undefined} */
     #starting;
     #kept = /** @type {Map<number, Lease>} */ (new Map());
-    /** Those that this thread renews just now. */
+    /** The leases that the main thread is renewing right now. */
     #renewing = /** @type {Set<Lease>} */ (new Set());
     #last = 0;
     #isResting = false;
@@ -34,7 +35,7 @@ export class Keeper {
         servers.machines.changed = () => this.#introduce();
     }
 
-    /** To call before anything is kept: what computes without a pause would hold up the thread's start. */
+    /** Starts the thread. Call this before `keep`, because a long computation would delay the thread's start. */
     start() {
         this.#isResting = false;
         if (this.#starting) return this.#starting;
@@ -47,7 +48,7 @@ export class Keeper {
                 lease?.look();
             },
             () => {
-                // There may be another one by now.
+                // Another thread may have been started by now.
                 if (this.#thread === started) this.#thread = undefined;
             },
         ).then((thread) => {
@@ -57,7 +58,7 @@ export class Keeper {
         return this.#starting;
     }
 
-    /** Tells the thread the machines, beginning with the one that answers. */
+    /** Sends the machines to the thread, beginning with the one that answers. */
     #introduce() {
         const { machines, headers } = this.#servers;
         this.#thread?.post({ machines: machines.inTurn.map(({ address, ip }) => ({ address, ip })), headers });
@@ -65,7 +66,7 @@ export class Keeper {
 
     /**
      * @param {Lease} lease
-     * @returns {{ stop: () => void, limit: (seconds: number) => void }} `limit`: the thread stops after so long, even if this one computes for ever
+     * @returns {{ stop: () => void, limit: (seconds: number) => void }} `limit`: the renewals end after this time, even if the main thread is blocked
      */
     keep(lease) {
         const id = ++this.#last;
@@ -73,7 +74,7 @@ export class Keeper {
         this.#thread?.post({ add: { id, ...lease.renewal, every: Math.min(lease.seconds / 3, LONGEST), state: lease.state } });
         if (!this.#timer) {
             this.#timer = setInterval(() => this.#look(), LOOK * 1000);
-            this.#timer.unref?.(); // of Node, which may end
+            this.#timer.unref?.(); // The timer must not keep Node running.
         }
         const stop = () => {
             forget();
@@ -90,7 +91,7 @@ export class Keeper {
 
     #look() {
         for (const [id, lease] of this.#kept) {
-            // It may have been renewed while this thread was held up, and the news may lie there.
+            // The thread may have renewed the lease while the main thread was blocked, and its message may still be queued.
             if (this.#isDue(lease) && !this.#renewing.has(lease)) this.#renew(id, lease);
             else lease.look();
         }
@@ -122,7 +123,7 @@ export class Keeper {
         this.#renewing.delete(lease);
     }
 
-    /** Ends the thread as soon as nothing is kept. */
+    /** Stops the thread as soon as no lease is left. */
     rest() {
         this.#isResting = true;
         if (!this.#kept.size) this.#end();

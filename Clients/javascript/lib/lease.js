@@ -6,9 +6,9 @@ const sharesMemory = typeof SharedArrayBuffer !== "undefined";
 const aborted = /** @type {(this: AbortSignal) => boolean} */ (Object.getOwnPropertyDescriptor(AbortSignal.prototype, "aborted")?.get);
 
 /**
- * Makes a signal that looks whether it should be aborted whenever somebody reads it. So whoever does that after this program or its machine has slept gets
- * the truth at once, before any timer had a chance.
- * @param {() => void} look aborts it if need be
+ * Creates a signal that checks whether it should be aborted whenever it is read. So it is correct right after this program or its machine has slept, before any
+ * timer fires.
+ * @param {() => void} look aborts the signal if necessary
  */
 export function promptSignal(look) {
     const controller = new AbortController();
@@ -20,7 +20,7 @@ export function promptSignal(look) {
     return controller;
 }
 
-/** Something at the cluster that ends unless it is renewed in time: a session, or a lock's tuple. `Keeper` renews it. Its signal is aborted when it is over. */
+/** A session or a lock, which expires at the cluster unless it is renewed in time. `Keeper` renews it. Its signal is aborted when it has expired. */
 export class Lease {
     #lost = promptSignal(() => (this.#mustBePrompt || sharesMemory ? this.look() : this.state[GONE] && this.lose()));
     #mustBePrompt;
@@ -28,11 +28,11 @@ export class Lease {
 
     /**
      * @param {number} seconds
-     * @param {import("./clock.js").Moment} sent when the request was sent that began it
-     * @param {{ path: string, body?: string, gone: string }} renewal the request that renews it, and the code of the error that says that it is gone
-     * @param {(cause?: unknown) => Error} explain the reason of its signal
-     * @param {boolean} mustBePrompt Pages share no memory with their threads. After a long computation they cannot tell at once whether a thread has renewed
-     *     this meanwhile. Then it counts as lost if two holders would do harm, and else only when `Keeper` has found out.
+     * @param {import("./clock.js").Moment} sent the send time of the request that created the lease
+     * @param {{ path: string, body?: string, gone: string }} renewal the request that renews the lease, and the error code which means that it is gone
+     * @param {(cause?: unknown) => Error} explain creates the signal's reason
+     * @param {boolean} mustBePrompt Web pages share no memory with their workers, so after a long computation they cannot tell at once whether the lease was
+     *     renewed. If true, because two holders would do harm, the lease then counts as lost. Otherwise `Keeper` checks first.
      */
     constructor(seconds, sent, renewal, explain, mustBePrompt = false) {
         this.#mustBePrompt = mustBePrompt;
@@ -40,7 +40,7 @@ export class Lease {
         this.renewal = renewal;
         this.#explain = explain;
         const bytes = 4 * Float64Array.BYTES_PER_ELEMENT;
-        /** When the last request was sent that renewed it, by both clocks; whether the cluster said that it is gone; until when the thread retries. */
+        /** The send time of the last renewal, on both clocks; whether the cluster has reported the lease as gone; and until when the thread retries. */
         this.state = new Float64Array(sharesMemory ? new SharedArrayBuffer(bytes) : new ArrayBuffer(bytes));
         this.renewed(sent);
     }
@@ -49,23 +49,23 @@ export class Lease {
         return this.#lost.signal;
     }
 
-    /** Seconds since a request was sent that renewed it. */
+    /** The seconds since the last successful renewal was sent. */
     get age() {
         return since({ date: this.state[0], steady: this.state[1] });
     }
 
-    /** Whether the thread reaches the cluster and is still trying to renew it, so that another request would only add load. */
+    /** Whether the thread reaches the cluster and is still trying to renew the lease, so that another request would only add load. */
     get isRetried() {
         return steady() < this.state[RETRYING];
     }
 
-    /** @param {import("./clock.js").Moment} sent when the request was sent that renewed it */
+    /** @param {import("./clock.js").Moment} sent the send time of the successful renewal */
     renewed(sent) {
-        // Another thread may know more.
+        // The other thread may have renewed it more recently.
         if (!this.state[0] || since(sent) < this.age) this.state.set([sent.date, sent.steady]);
     }
 
-    /** Ends it here, if it must have ended at the cluster. */
+    /** Aborts the signal if the lease must have expired at the cluster. */
     look() {
         if (this.state[GONE] || this.age > this.seconds) this.lose();
     }

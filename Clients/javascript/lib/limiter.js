@@ -2,12 +2,12 @@ import { StarlingError } from "./errors.js";
 import { checkSeconds } from "./job.js";
 
 const SPACE = "limits";
-/** Permits that are written as one. */
+/** The maximum number of permits that one transaction can write. */
 const MOST_CALLS = 900;
 
 /**
- * At most so many calls in so many seconds, over all machines; who waits longest is first. In the space `limits` there are `["limit", name, calls, seconds]`
- * and for each call a `["permit", name, calls, seconds]`, which is hidden for so long when it is used.
+ * A rate limiter that all machines share. It serves waiting callers in order. The space `limits` has a `["limit", name, calls, seconds]`, and one `["permit",
+ * name, calls, seconds]` for each call, which is hidden for `seconds` after each use.
  */
 export class Limiter {
     #client;
@@ -32,7 +32,7 @@ export class Limiter {
     /**
      * Waits until the next call is allowed.
      * @param {{ timeout?: number, signal?: AbortSignal }} options
-     * @returns {Promise<boolean>} false if it is not in time
+     * @returns {Promise<boolean>} false if the timeout ends first
      */
     async wait({ timeout = Infinity, signal } = {}) {
         const [limit, permit] = [["limit", ...this.#rule], ["permit", ...this.#rule]];

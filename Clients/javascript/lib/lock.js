@@ -6,17 +6,17 @@ import { encodeSeconds, random } from "./session.js";
 import { onAbort, unlessAborted } from "./signals.js";
 import { any } from "./templates.js";
 
-/** Seconds for which the lock is written at first. So it is soon free again if its writer dies before it knows that it has the lock. */
+/** The lock's first lease, in seconds. It is short, so that the lock is soon free again if its writer dies before it learns that it has the lock. */
 const FIRST_LEASE = 10;
-/** Seconds after which a waiter tries again, also if it has heard nothing: a proxy may hold events back. */
+/** Seconds after which a waiter tries again even without an event, because a proxy may buffer events. */
 const RETRY = 10;
 
 /** @typedef {{ timeout?: number, signal?: AbortSignal }} Options */
 /** @typedef {{ token: bigint, lease: Lease, forget: () => void, isReleased: boolean }} Holding */
 
 /**
- * A lock with one holder at a time, as docs/programming/recipes.md describes it: whoever wrote `["lock", name, holder]` into the space `locks`, with a
- * lease, has the lock. The tuple's id is the fencing token.
+ * A distributed lock, as docs/programming/recipes.md describes it. The holder writes `["lock", name, holder]` to the space `locks`, with a lease. The tuple's
+ * id is the fencing token.
  */
 export class Lock {
     #store;
@@ -43,12 +43,12 @@ export class Lock {
         this.#seconds = lease;
     }
 
-    /** Aborted when the lock is ours no more, or may not be. */
+    /** Aborted when the lock is lost, or may be. */
     get signal() {
         return this.#holding?.lease.signal ?? this.#never;
     }
 
-    /** Whether the lock is ours for sure. */
+    /** Whether this object certainly still holds the lock. */
     get isHeld() {
         return this.#holding !== undefined && !this.signal.aborted;
     }
@@ -61,7 +61,7 @@ export class Lock {
         encodeSeconds("timeout", timeout);
         if (this.isHeld) throw new StarlingError("busy", `the lock "${this.#name}" is held already, by this very object`);
         signal?.throwIfAborted();
-        // Whoever gets the lock may compute without a pause.
+        // Start the renewing thread first, because the holder may block the main thread.
         await this.#store.servers.keeper.start();
         const stop = new AbortController();
         const forget = onAbort(signal, () => stop.abort());
@@ -71,7 +71,7 @@ export class Lock {
             if (!(await this.#try(template, signal))) {
                 if (timeout <= 0) return null;
                 const events = this.#locks.events(template, { signal: stop.signal });
-                // It is tried once more behind this, so that nobody's going is missed.
+                // Try again after reading the position, so that no release is missed.
                 await events.start();
                 /** @type {Promise<void> | undefined} */
                 let free;
@@ -111,7 +111,7 @@ export class Lock {
             this.#hold(written.id, sent);
             return true;
         } catch (error) {
-            // Nobody would know that the lock is ours.
+            // The write may have succeeded, and then no caller would ever release the lock.
             this.#store.tidy(async (closing) => {
                 const written = await writing;
                 if (written) await this.#remove(written.id, closing);
@@ -122,7 +122,7 @@ export class Lock {
 
     /**
      * @param {bigint} token
-     * @param {import("./clock.js").Moment} sent when its lease certainly had not begun
+     * @param {import("./clock.js").Moment} sent a time before the lease began
      */
     #hold(token, sent) {
         const renewal = { path: `/v1/spaces/locks/tuples/${token}/renew`, body: `{${encodeSeconds("lease", this.#seconds).slice(1)}}`, gone: "no-match" };
@@ -137,7 +137,7 @@ export class Lock {
         const holding = (this.#holding = { token, lease, forget, isReleased: false });
         onAbort(lease.signal, () => {
             forget();
-            // Nobody renews it any more, but it may last for long.
+            // The tuple is no longer renewed, but its lease may be long.
             if (!holding.isReleased) this.#store.tidy((closing) => this.#remove(token, closing));
         });
     }
@@ -157,7 +157,7 @@ export class Lock {
 
     /**
      * @param {Holding} holding
-     * @returns {Promise<boolean>} whether the lock was ours until now
+     * @returns {Promise<boolean>} whether the lock was held until now
      */
     async #release(holding) {
         if (holding.isReleased) return true;
@@ -168,14 +168,14 @@ export class Lock {
         try {
             return (await this.#locks.remove(holding.token)) && wasHeld;
         } catch (error) {
-            // Else nobody would have it until its lease ends.
+            // Otherwise the lock would stay held until its lease ends.
             this.#store.tidy((closing) => this.#remove(holding.token, closing, error));
             throw error;
         }
     }
 
     /**
-     * Tries for as long as the lease may last.
+     * Removes the lock's tuple, and retries for as long as its lease may last.
      * @param {bigint} token
      * @param {AbortSignal} closing
      * @param {unknown} [problem] why the last attempt failed
@@ -209,7 +209,7 @@ export class Lock {
             await this.#release(holding).catch(() => {});
             throw error;
         }
-        // It may have another one by now, if it lost this one.
+        // If this holding was lost, the object may have acquired the lock again since.
         if (this.#holding !== holding) throw holding.lease.signal.reason;
         await this.release();
         return result;
@@ -217,7 +217,7 @@ export class Lock {
 }
 
 /**
- * Waits until somebody's lock may be free.
+ * Waits until the lock may be free.
  * @param {import("./events.js").Events} events
  * @param {AbortSignal} signal
  */
@@ -225,7 +225,7 @@ async function mayBeFree(events, signal) {
     try {
         for await (const { kind } of events) if (kind === "take" || kind === "expire") return;
     } catch (error) {
-        // The cluster may have forgotten what happened since, or a proxy lets no events through. Trying again tells, too.
+        // The cluster may no longer keep the events, or a proxy may block them. Another attempt also shows whether the lock is free.
         await pause(Math.max(1, retryAfterOf(error) ?? 0) + Math.random() / 2, signal);
         events.position = undefined;
         await events.start();

@@ -12,7 +12,7 @@ const STALE = 90;
 const LOOKUP = 0.25;
 
 /**
- * One server. Without `ip`, the platform's `fetch` decides where its address leads.
+ * One server. Without `ip`, the platform's `fetch` resolves its address.
  * @typedef {{ address: string, ip?: string, fetch: import("./direct.js").Fetch, pulse: Pulse }} Machine
  */
 
@@ -87,7 +87,7 @@ export class Machines {
     }
 
     /**
-     * Leaves all names to the platform's `fetch`, which may know a proxy or a certificate authority that direct connections lack.
+     * Lets the platform's `fetch` resolve all names, because it may know a proxy or a certificate authority that direct connections lack.
      * @returns {boolean} whether that changes anything
      */
     stopUsingNames() {
@@ -106,7 +106,7 @@ export class Machines {
         return this.#lookup;
     }
 
-    /** @returns {Promise<void>} the same, but a slow lookup continues in the background */
+    /** @returns {Promise<void>} like `lookUp`, but a slow lookup continues in the background */
     lookUpBriefly() {
         return new Promise((resolve) => {
             const end = later(LOOKUP, resolve);
@@ -124,7 +124,7 @@ export class Machines {
             if (!this.#usesNames || !ips.length) return;
             const known = this.all.filter((machine) => machine.address === address);
             const found = ips.map((ip) => known.find((machine) => machine.ip === ip) ?? this.#machine(address, ip, direct(http, https, zlib)(ip)));
-            // Name servers shuffle their answers, but machines keep their turns.
+            // Name servers shuffle their answers, but the machines must keep their order.
             const own = [...known.filter((machine) => found.includes(machine)), ...found.filter((machine) => !known.includes(machine))];
             if (own.length !== known.length || own.some((machine) => !known.includes(machine))) {
                 this.#replace(this.all.flatMap((machine) => (machine === known[0] ? own : known.includes(machine) ? [] : [machine])));
@@ -151,7 +151,7 @@ export class Machines {
      * @returns {Machine}
      */
     #machine(address, ip, send = (url, init) => fetch(url, init)) {
-        // A browser asks only what the cluster answers to pages of other sites, too.
+        // A browser must use a route that the cluster also serves to other origins.
         const [path, method] = isNode ? ["/livez", "GET"] : ["/v1/cluster", "HEAD"];
         const pulse = new Pulse(async (signal) => (await send(address + path, { method, headers: this.#headers, signal })).body?.cancel());
         return { address, ip, fetch: send, pulse };
@@ -159,7 +159,7 @@ export class Machines {
 }
 
 /**
- * The IP addresses of a name. IPv6 and IPv4 alternate, because one of them may not work here at all (RFC 8305, section 4).
+ * Returns the IP addresses of a name. IPv6 and IPv4 alternate, because one of them may not work here at all (RFC 8305, section 4).
  * @param {typeof import("node:dns").default} dns
  * @param {string} hostname
  * @returns {Promise<string[]>}

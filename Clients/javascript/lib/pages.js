@@ -13,7 +13,7 @@ export function encodePage(template, limit = 1000, order = "oldest", after) {
 }
 
 /**
- * An array of what was found, with what else is known of it.
+ * Returns the tuples of a response as an array, with the properties `next` and `position`.
  * @param {readonly unknown[]} template
  * @param {import("./servers.js").Reply} reply
  */

@@ -1,49 +1,49 @@
 import { isNode } from "./addresses.js";
 import { later, now, since } from "./clock.js";
 
-/** Seconds without an answer until a server is asked for a sign of life. A browser has only six connections to a server without HTTP/2. */
+/** Seconds without a response until the client probes a server. A browser has only six connections to a server without HTTP/2. */
 const QUIET = isNode ? 0.5 : 2;
-/** Seconds until a server that does not give one counts as silent. One that is known to be slow gets longer. */
+/** The timeout of a probe, in seconds. After that the server counts as silent. A server that is known to be slow gets longer. */
 const PATIENCE = isNode ? 0.6 : 3;
 const LONGEST_PATIENCE = 5;
-/** Bytes a second on the slowest link that we allow for: half of 500 kbit/s. */
+/** Bytes per second on the slowest supported link: half of 500 kbit/s. */
 const SLOW_LINK = 30_000;
-/** The question may be stuck behind large requests, so they extend the patience, up to this many seconds. Clients must leave a dead server within 5. */
+/** A probe may be queued after large requests, so they extend its timeout up to this many seconds. Clients must leave a dead server within 5. */
 const WHILE_SENDING = 3;
 
-/** Tells a server that takes its time from one that is frozen, or whose cable is cut. */
+/** Distinguishes a slow server from one that is frozen or disconnected. */
 export class Pulse {
     #ask;
     #heard = now();
     #patience = PATIENCE;
     #isSilent = false;
-    /** When the question was asked that has no answer yet. */
+    /** The start time of the unanswered probe. */
     #asked = /** @type {import("./clock.js").Moment | undefined} */ (undefined);
-    /** What to call when the server falls silent: one for each request that waits for its answer. */
+    /** The callbacks to run when the server falls silent, one for each waiting request. */
     #waiting = /** @type {Set<() => void>} */ (new Set());
     /** @type {any} */
     #timer;
     #looked = now();
-    /** The size of the requests that have no answer yet. */
+    /** The total size of the requests in flight. */
     #bytes = 0;
 
-    /** @param {(signal: AbortSignal) => Promise<unknown>} ask asks the server for a sign of life, and fails if none comes */
+    /** @param {(signal: AbortSignal) => Promise<unknown>} ask probes the server, and fails if it does not respond */
     constructor(ask) {
         this.#ask = ask;
     }
 
-    /** Whether the server has not answered lately. Whoever wants to know makes it be asked again. */
+    /** Whether the server has stopped answering. Reading this probes a silent server again. */
     get isSilent() {
         if (this.#isSilent) this.#question();
         return this.#isSilent;
     }
 
-    /** The seconds that a slow link needs for the requests that have no answer yet. */
+    /** The seconds that a slow link needs for the requests in flight. */
     get sendingTime() {
         return this.#bytes / SLOW_LINK;
     }
 
-    /** The server has said something. */
+    /** Records that the server has sent something. */
     heard() {
         this.#heard = now();
         this.#isSilent = false;
@@ -52,13 +52,13 @@ export class Pulse {
     /**
      * @param {() => void} giveUp called if the server falls silent
      * @param {number} bytes the size of the request
-     * @returns {() => void} to call when its answer is there
+     * @returns {() => void} to call when the response has arrived
      */
     watch(giveUp, bytes = 0) {
         if (!this.#waiting.size) {
             this.#heard = this.#looked = now();
             this.#timer = setInterval(() => this.#look(), QUIET * 250);
-            this.#timer.unref?.(); // of Node, which may end
+            this.#timer.unref?.(); // The timer must not keep Node running.
         }
         this.#waiting.add(giveUp);
         this.#bytes += bytes;
@@ -69,7 +69,7 @@ export class Pulse {
     }
 
     #look() {
-        // If this program was held up itself, answers may lie there.
+        // If this program was blocked, responses may be waiting in its event loop.
         const isLate = since(this.#looked) > QUIET;
         this.#looked = now();
         if (isLate) this.#asked &&= now();
@@ -96,7 +96,7 @@ export class Pulse {
             });
     }
 
-    /** @param {import("./clock.js").Moment} asked when the question was asked that has no answer */
+    /** @param {import("./clock.js").Moment} asked the start time of the unanswered probe */
     #missed(asked) {
         if (since(this.#heard) < since(asked)) return;
         this.#isSilent = true;

@@ -12,10 +12,10 @@ import { Work } from "./work.js";
 /** @typedef {{ delay?: number, at?: Date | number }} Later */
 /** @typedef {import("./job.js").JobOptions & Later} Options */
 
-/** Jobs as many as are added as one. */
+/** The maximum number of jobs in one transaction. */
 const AT_ONCE = 500;
 
-/** A work queue that loses no job when a worker or server dies. `job.js` has its tuples, and index.d.ts says more of each function. */
+/** A work queue that loses no job when a worker or server dies. `job.js` describes its tuples, and index.d.ts documents its methods. */
 export class Queue {
     #client;
     #spaces;
@@ -56,7 +56,7 @@ export class Queue {
     }
 
     /**
-     * The id of the job that was written, or that is there already.
+     * Runs the transaction. Returns the id of the new job, or of the job that already has the unique key.
      * @param {import("./transactions.js").Alternative[]} alternatives
      * @returns {Promise<bigint>}
      */
@@ -91,7 +91,7 @@ export class Queue {
         return fields?.[1] ?? null;
     }
 
-    // MARK: What comes of jobs
+    // MARK: Results and failures
 
     /**
      * @param {bigint} id
@@ -110,7 +110,7 @@ export class Queue {
         return (await this.#space("running").read([id, any(String), any(String), any(String)]))?.[3] ?? null;
     }
 
-    /** The jobs that were given up, the oldest first. */
+    /** Returns the jobs that have used all their attempts, the oldest first. */
     async failed() {
         const found = [];
         for (let after = /** @type {bigint | undefined} */ (undefined); ; ) {
@@ -220,7 +220,7 @@ export class Queue {
     }
 
     /**
-     * A job that the program may have taken from the space itself.
+     * Wraps a job as a `HeldJob`, because the program may have taken it directly from the space.
      * @param {Held} job
      */
     #ours(job) {
@@ -241,7 +241,7 @@ export class Queue {
         }
     }
 
-    /** Ends all `work` of this object after the jobs at hand. */
+    /** Makes all `work` calls of this object end after their running jobs. */
     stop() {
         for (const work of this.#works) work.stop();
     }

@@ -1,9 +1,9 @@
 import { waitFor } from "./backoff.js";
 import { texts } from "./signals.js";
 
-/** @typedef {{ status: number, json: any, position: string, retryAfter?: number }} Reply what a server said; `retryAfter` only under overload */
+/** @typedef {{ status: number, json: any, position: string, retryAfter?: number }} Reply a server's response; `retryAfter` only under overload */
 
-/** Answers after which the same request may succeed, perhaps at another server. */
+/** Statuses after which the same request may succeed, perhaps at another server. */
 export const PASSING = new Set([408, 429, 502, 503, 504]);
 
 /**
@@ -20,20 +20,20 @@ export async function read(response, signal, arrived) {
             arrived?.();
         }
     }
-    // Else it is of a proxy, or of another program.
+    // Other content comes from a proxy or another program.
     const json = response.headers.get("Content-Type")?.startsWith("application/json") ? JSON.parse(text) : undefined;
     const { status, headers } = response;
     return { status, json, position: headers.get("Starling-Position") ?? "", retryAfter: waitFor(status, headers.get("Retry-After"), json) };
 }
 
 /**
- * What a reply says that is not as it should be.
+ * Returns the error message of a response.
  * @param {Reply} reply
  */
 export const said = ({ status, json }) => json?.error ?? `this does not answer as a Starling server does (status ${status})`;
 
 /**
- * Why nothing came, in the words of the system where there are any.
+ * Returns the reason why a request failed, preferably the system's error code.
  * @param {any} error
  */
 export const reason = (error) => String(error?.cause?.code ?? error?.cause?.message ?? error?.message ?? error);

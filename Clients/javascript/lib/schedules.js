@@ -2,12 +2,12 @@ import { Cron } from "./cron.js";
 import { jobTuple } from "./job.js";
 import { any, idOf } from "./templates.js";
 
-/** Seconds until another worker looks at a schedule that this one does not understand. */
+/** Seconds until a schedule that this worker cannot parse is offered again. */
 const NOT_UNDERSTOOD = 60;
 
 /** @typedef {import("./transactions.js").Step} Step */
 
-/** Jobs of a queue that come again and again, at times in cron's format. Whichever worker is there writes them. */
+/** The recurring jobs of a queue, with cron schedules. Any running worker of the queue adds them. */
 export class Schedules {
     #client;
     #spaces;
@@ -22,7 +22,7 @@ export class Schedules {
     }
 
     /**
-     * Sets one, or replaces the one of this name. The same again changes nothing.
+     * Adds a schedule, or replaces the one with this name. An identical schedule changes nothing.
      * @param {string} name
      * @param {string} cron
      * @param {string} job
@@ -58,20 +58,20 @@ export class Schedules {
     }
 
     /**
-     * Writes the job of a schedule, and the tick for the next time, as one.
+     * Atomically adds a schedule's job and the tick for its next run.
      * @param {import("./held.js").Held} tick
      * @param {number} now the cluster's time, ms since 1970
      */
     async due(tick, now) {
         const [, id, due] = tick.fields;
         const schedule = (await this.all()).find((each) => each.id === BigInt(id));
-        // It was removed or replaced.
+        // The schedule was removed or replaced.
         if (!schedule) return await tick.acknowledge();
         const { name, cron, zone, job, options } = schedule;
         const { priority, ...others } = options;
         let next;
         try {
-            // What was missed while no worker was there comes once.
+            // All runs that were missed while no worker was running become one run.
             next = new Cron(cron, zone).next(Math.max(Number(due), now));
         } catch {
             return await tick.releaseAfter(NOT_UNDERSTOOD);
@@ -82,7 +82,7 @@ export class Schedules {
     }
 
     /**
-     * Shows when a schedule is due.
+     * Returns the step that writes a tick, which stays hidden until the schedule is due.
      * @param {unknown} id the schedule's
      * @param {number} due
      * @returns {Step}
@@ -96,7 +96,7 @@ export class Schedules {
 const named = (name) => ["schedule", name, any(String), any(String), any(String), any(Object)];
 
 /**
- * When a tuple was written, by the cluster's clock.
+ * Returns the time when a tuple was written, by the cluster's clock.
  * @param {bigint} id
  */
 const time = (id) => Number(id >> 16n);

@@ -10,15 +10,18 @@ import { isLater, PASSING, read, said } from "./replies.js";
 import { texts } from "./signals.js";
 import { Turns } from "./turns.js";
 
-/** Seconds after which a server that says nothing is given up for another one. They double each time, because the server or the link may be slow. */
+/** Seconds without a response after which the client tries another server. They double each time, because the server or the link may be slow. */
 const ATTEMPT = 5;
-/** Seconds that a repeated request gets even if its time is nearly over. */
+/** The minimum seconds for a retry, even if the request's time is nearly over. */
 const LAST_ATTEMPT = 1;
-/** Seconds for which one request waits. Then it is asked again: its server may hang. Browsers have only six connections to a server without HTTP/2. */
+/**
+ * The longest wait of one request, in seconds. Then it is sent again, because its server may hang. Browsers have only six connections to a server without
+ * HTTP/2.
+ */
 export const WAIT = isNode ? 20 : 5;
-/** Requests that wait at once; the other connections are for those that do not. */
+/** The maximum number of waiting requests. The other connections are for requests that do not wait. */
 const WAITING = isNode ? Infinity : 3;
-/** Requests at once that do not wait: more would only be slower, and be given up. */
+/** The maximum number of other requests in flight. More would only be slower, and time out. */
 const WORKING = isNode ? 32 : 6;
 
 const UNREACHABLE = isNode
@@ -32,12 +35,12 @@ const UNREACHABLE = isNode
  * @typedef {object} Request
  * @property {string} [body] JSON
  * @property {Record<string, string>} [headers]
- * @property {number} [wait] seconds that the cluster may take for it, beside the time that servers get to answer
- * @property {number} [attempt] seconds that a server gets to answer, beside what the cluster takes
+ * @property {number} [wait] seconds that the request may wait for a match, in addition to the timeout
+ * @property {number} [attempt] seconds that a server gets to respond, in addition to `wait`
  * @property {AbortSignal} [signal]
  */
 
-/** The servers of a cluster, as one: a request goes to one after the other until it is answered for good. So it must be one that may be repeated. */
+/** The servers of a cluster. A request goes to one after another until it gets a final response, so it must be safe to repeat. */
 export class Servers {
     #position = "";
     #waiting = new Turns(WAITING);
@@ -55,7 +58,7 @@ export class Servers {
         this.keeper = new Keeper(this);
     }
 
-    /** The latest place in the one order of all changes that a server has told. */
+    /** The latest position that a server has reported. */
     get position() {
         return this.#position;
     }
@@ -65,8 +68,8 @@ export class Servers {
     }
 
     /**
-     * Asks all servers at once who they are, so that what is wrong is said before any work begins. Goes on with the one that answers first.
-     * @param {string} [cluster] the id of the one that is meant
+     * Contacts all servers at once, so that wrong settings are reported before any work begins. Later requests go to the server that answers first.
+     * @param {string} [cluster] the id of the expected cluster
      */
     async meet(cluster) {
         const { machines, headers, requestTimeout: timeout } = this;
@@ -85,7 +88,7 @@ export class Servers {
             throw new StarlingError("other-cluster", message);
         }
         machines.prefer(machine);
-        // Browsers would not let a page ask the others.
+        // A browser would not let a page contact the other servers.
         if (isNode) machines.know(withMembers(this.addresses, json.members));
     }
 
@@ -94,7 +97,7 @@ export class Servers {
      * @param {string} path
      * @param {Request} request
      * @returns {Promise<Reply>}
-     * @throws {StarlingError} what the cluster refuses; what no server answered in time
+     * @throws {StarlingError} if the cluster refuses the request, or if no server answers in time
      */
     async ask(method, path, request = {}) {
         const ask = () => this.#ask(method, path, request);
@@ -102,12 +105,12 @@ export class Servers {
     }
 
     /**
-     * Tries once to renew something.
+     * Sends one attempt to renew a lease.
      * @param {string} path
      * @param {string | undefined} body
-     * @param {number} seconds for the answer
-     * @returns {Promise<import("./clock.js").Moment>} when the request was sent that did it
-     * @throws {StarlingError} `late` if the server lives and has not answered in time
+     * @param {number} seconds the timeout
+     * @returns {Promise<import("./clock.js").Moment>} the send time of the request
+     * @throws {StarlingError} `late` if the server is alive, but has not answered in time
      */
     async hurry(path, body, seconds) {
         const [machine, sent] = [await this.machines.choose(), now()];
@@ -161,7 +164,7 @@ export class Servers {
                 limit *= 2;
             }
             const count = this.machines.all.length;
-            // Each server gets its chance, however long this process was held up.
+            // Try each server at least once, even if this process was blocked for a long time.
             if (++failures < count && !reply && remaining() <= 0) continue;
             const seconds = next(reply?.retryAfter, count);
             const isLast = seconds >= remaining();
@@ -171,7 +174,7 @@ export class Servers {
     }
 
     /**
-     * An event stream, piece by piece.
+     * Yields the text of an event stream, piece by piece.
      * @param {Machine} machine
      * @param {string} path
      * @param {AbortController} connection aborted when the server falls silent
@@ -188,7 +191,7 @@ export class Servers {
                 pulse.heard();
                 yield piece;
             }
-            // It stops, or a proxy ends what takes long.
+            // The server is stopping, or a proxy has ended the long request.
             this.machines.leave(machine);
         } catch (error) {
             this.machines.leave(machine);
@@ -199,7 +202,7 @@ export class Servers {
     }
 
     /**
-     * The reply, unless it is a refusal.
+     * Returns the reply, or throws if it is an error.
      * @param {Reply} reply
      * @param {string} address
      * @param {boolean} mayBeDone by an earlier attempt

@@ -9,20 +9,20 @@ import { encode, encodeTuple } from "./values.js";
 /** @typedef {import("./servers.js").Reply} Reply */
 /** @typedef {{ wait?: number, signal?: AbortSignal }} Waiting */
 
-/** A text that nobody else will draw. */
+/** Returns a random, practically unique string. */
 export const random = () => Array.from({ length: 3 }, () => Math.random().toString(36).slice(2)).join("-");
 
 /**
- * A session at the cluster (docs/programming/http.md, Sessions): each request that changes something has a number, and is done once however often it is
- * sent. What it takes is hidden until it is acknowledged.
+ * A session at the cluster (docs/programming/http.md, Sessions). Each request that changes something has a sequence number, and runs once however often it is
+ * sent. A taken tuple stays hidden until it is acknowledged.
  */
 export class Session {
     #servers;
     #path;
     #next = 1;
-    /** Numbers whose replies the cluster has to keep: of requests under way, and of tuples that are held. */
+    /** The sequence numbers whose replies the cluster must keep, because they are in flight or hold a tuple. */
     #needed = /** @type {Set<number>} */ (new Set());
-    /** Takes of which no answer came: how to ask again, by their numbers. */
+    /** The takes that got no reply, by sequence number, each with a function that sends it again. */
     #unclear = /** @type {Map<number, () => Promise<unknown>>} */ (new Map());
     #lease;
     /** @type {ReturnType<import("./keeper.js").Keeper["keep"]> | undefined} */
@@ -32,7 +32,7 @@ export class Session {
      * @param {Servers} servers
      * @param {string} id
      * @param {number} timeout seconds
-     * @param {import("./clock.js").Moment} opened when the request was sent that opened it
+     * @param {import("./clock.js").Moment} opened the send time of the request that opened the session
      */
     constructor(servers, id, timeout, opened) {
         this.#servers = servers;
@@ -55,36 +55,36 @@ export class Session {
         const body = `{"timeout":${Number(timeout)}${failure.length ? `,"failure":${encodeFailure(failure)}` : ""}}`;
         const opened = now();
         const { json } = await servers.ask("POST", "/v1/sessions", { body, signal, headers: { "Idempotency-Key": random() } });
-        // What is done in it may compute without a pause.
+        // Start the renewing thread first, because the session's user may block the main thread.
         await servers.keeper.start();
         return new Session(servers, json.session, timeout, opened);
     }
 
-    /** Aborted when the session has ended at the cluster, or must have: what it held is another's. */
+    /** Aborted when the session has expired at the cluster, or must have. Other clients may then have its tuples. */
     get lost() {
         return this.#lease.signal;
     }
 
-    /** Whether it can be used, though nothing kept it for a while. */
+    /** Whether the session is recent enough to use, although it was not kept alive. */
     get isFresh() {
         return !this.lost.aborted && this.#lease.age < this.timeout / 2;
     }
 
     /**
-     * Does something once.
+     * Runs a request exactly once.
      * @param {string} method
      * @param {string} path
      * @param {string} [body]
-     * @param {Waiting & { finishing?: number }} options `finishing`: a held tuple that is gone when this is done, as one
+     * @param {Waiting & { finishing?: number }} options `finishing`: the sequence number of a held tuple that the same request acknowledges
      */
     async change(method, path, body, { finishing = 0, ...waiting } = {}) {
         const sequence = this.#nextAfter(finishing);
         try {
             return await this.#send(sequence, method, path, body, waiting);
         } catch (error) {
-            // Perhaps it is held still.
+            // The tuple may still be held.
             if (finishing) this.#needed.add(finishing);
-            // It may wait still, and take something that nobody would get.
+            // The request may still be waiting, and take a tuple that no caller would receive.
             if (waiting.wait && !isAnswer(error)) this.#unclear.set(sequence, () => this.#send(sequence, method, path, body, {}));
             throw error;
         } finally {
@@ -93,7 +93,7 @@ export class Session {
     }
 
     /**
-     * The next number. The request that has it acknowledges the take of a held tuple, if that is given.
+     * Returns the next sequence number. If `finishing` is given, the request with that number acknowledges the held tuple.
      * @param {number} finishing
      */
     #nextAfter(finishing) {
@@ -105,8 +105,8 @@ export class Session {
     }
 
     /**
-     * Takes a tuple, which is hidden until `acknowledge` or `release` with its number; null if none matched in time. After any error nobody knows
-     * whether it holds one, until `withdraw` or `end`.
+     * Takes a tuple, which stays hidden until `acknowledge` or `release` is called with its sequence number. Resolves to null if nothing matches in time. After
+     * an error the session may hold a tuple, until `withdraw` or `end`.
      * @param {string} path
      * @param {string} body
      * @param {Waiting & { finishing?: number }} options as for `change`
@@ -141,23 +141,23 @@ export class Session {
         return await this.#ask(method, path, { body, headers, ...waiting });
     }
 
-    /** @param {number} sequence of what `hold` returned: the tuple is gone for good */
+    /** @param {number} sequence the number that `hold` returned. Its tuple is removed permanently */
     async acknowledge(sequence) {
         await this.#ask("POST", `${this.#path}/acknowledge`, { body: `{"sequences":[${sequence}]}` });
         this.#needed.delete(sequence);
     }
 
     /**
-     * Returns a tuple to its place.
-     * @param {number} sequence of what `hold` returned
-     * @param {number} delay seconds until it is there again
+     * Puts a held tuple back in its place.
+     * @param {number} sequence the number that `hold` returned
+     * @param {number} delay seconds until the tuple is visible again
      */
     async release(sequence, delay = 0) {
         const release = (/** @type {string} */ later) => this.change("POST", `${this.#path}/release`, `{"sequence":${sequence}${later}}`);
         try {
             await release(delay ? encodeSeconds("delay", delay) : "");
         } catch (error) {
-            // The servers may be too old for that, or have too many that come later. It must not stay hidden.
+            // The servers may be too old for a delay, or have too many delayed tuples. The tuple must not stay hidden.
             if (!delay || !isAnswer(error) || isExpired(error)) throw error;
             await release("");
         }
@@ -165,23 +165,23 @@ export class Session {
     }
 
     /**
-     * A request that might have taken something has not.
-     * @param {number} sequence of what `hold` returned
+     * Forgets a request that could have taken a tuple, but did not.
+     * @param {number} sequence the number that `hold` returned
      */
     forget(sequence) {
         this.#needed.delete(sequence);
     }
 
     /**
-     * Returns what this session holds and nobody works on: whatever takes got of which no answer came, and a tuple whose end failed. Goes on until the
-     * cluster has said that it is done.
-     * @param {number} [held] the number of its take
+     * Releases the tuples that this session holds by accident: those of unanswered takes, and one that could not be ended. Retries until the cluster confirms
+     * it.
+     * @param {number} [held] the sequence number of the tuple that could not be ended
      */
     async withdraw(held) {
         const unclear = [...this.#unclear];
         this.#unclear.clear();
         for (const [sequence, again] of unclear) {
-            // The take may wait at the cluster, or arrive there only now. So it is asked for its answer, and cancelled until that is there.
+            // The take may be waiting at the cluster, or still be on its way. So send it again, and keep cancelling it until its reply arrives.
             const answer = this.#insist(again);
             for (let isThere = false, next = backoff(); !isThere; ) {
                 await this.#insist(() => this.change("POST", `${this.#path}/cancel`, `{"sequence":${sequence}}`));
@@ -193,7 +193,7 @@ export class Session {
     }
 
     /**
-     * Repeats a request until the cluster has answered, whatever it says, or this session is over.
+     * Repeats a request until the cluster has answered, even with an error, or the session has ended.
      * @param {() => Promise<unknown>} request
      */
     async #insist(request) {
@@ -207,12 +207,12 @@ export class Session {
         }
     }
 
-    /** @param {readonly FailureTuple[]} failure what the cluster writes if the session ends by its timeout */
+    /** @param {readonly FailureTuple[]} failure the tuples that the cluster writes if the session times out */
     async leave(failure) {
         await this.change("PUT", `${this.#path}/failure`, `{"failure":${encodeFailure(failure)}}`);
     }
 
-    /** Ends it: what waits gets nothing, and what it holds returns. */
+    /** Ends the session: its waiting requests find nothing, and its held tuples return. */
     async end() {
         this.letGo();
         try {
@@ -223,20 +223,20 @@ export class Session {
         this.#lease.lose(expired("this session was ended"));
     }
 
-    /** Keeps it from now on, whatever else is sent. */
+    /** Keeps the session alive with heartbeats from now on. */
     keep() {
         this.#kept ??= this.#servers.keeper.keep(this.#lease);
     }
 
     /**
-     * Keeps it only for so long, should this thread compute for ever.
+     * Limits how long the heartbeats continue, in case the main thread is blocked forever.
      * @param {number} seconds
      */
     keepFor(seconds) {
         this.#kept?.limit(seconds);
     }
 
-    /** Leaves it to its requests to keep it. */
+    /** Stops the heartbeats. Only requests keep the session alive after that. */
     letGo() {
         this.#kept?.stop();
         this.#kept = undefined;
@@ -264,7 +264,7 @@ export class Session {
 const isExpired = (error) => isCode(error, "session-expired");
 
 /**
- * Whether the cluster has said this, so that nothing is open.
+ * Whether the error is the cluster's final answer, so that the request's outcome is known.
  * @param {unknown} error
  */
 const isAnswer = (error) => error instanceof StarlingError && error.status !== undefined && !PASSING.has(error.status);
@@ -287,9 +287,9 @@ function encodeFailure(failure) {
 }
 
 /**
- * A member of a request's body, behind others; nothing if it is absent.
+ * Encodes a member of a request's body, with a leading comma. Returns an empty string if the value is undefined.
  * @param {string} name
- * @param {number} [seconds] `Infinity` is for ever
+ * @param {number} [seconds] `Infinity` means forever
  */
 export function encodeSeconds(name, seconds) {
     if (seconds === undefined) return "";

@@ -2,10 +2,11 @@
 const waiting = new WeakMap();
 
 /**
- * Calls back when a signal is aborted. One signal may end thousands of requests, and Node warns of more than ten listeners: so each signal has one.
+ * Calls back when a signal is aborted. It adds only one listener to each signal, because a signal may end thousands of requests, and Node warns of more than
+ * ten.
  * @param {AbortSignal | undefined} signal
  * @param {() => void} callback
- * @returns {() => void} to call when it is not needed any more
+ * @returns {() => void} a function that removes the callback
  */
 export function onAbort(signal, callback) {
     if (!signal) return () => {};
@@ -20,7 +21,7 @@ export function onAbort(signal, callback) {
 }
 
 /**
- * What an answer says, piece by piece. `fetch` was given the signal, too, but Node 20 forgets it when it collects garbage, and would read on for ever.
+ * Yields a response's text, piece by piece. `fetch` has the signal, too, but Node 20 loses it in garbage collection, and would keep reading forever.
  * @param {ReadableStream<Uint8Array>} body
  * @param {AbortSignal} signal
  */
@@ -39,7 +40,7 @@ export async function* texts(body, signal) {
 }
 
 /**
- * What a promise brings, or the reason of a signal that is aborted before. What was begun goes on.
+ * Waits for a promise, but rejects with the signal's reason if that is aborted first. The promise's work continues.
  * @template Result
  * @param {Promise<Result>} promise
  * @param {AbortSignal} [signal]

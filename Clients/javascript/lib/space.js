@@ -12,7 +12,7 @@ import { decode, encodeText, encodeTuple } from "./values.js";
 /** @typedef {readonly unknown[]} Template */
 /** @typedef {{ signal?: AbortSignal, timeout?: number, consistency?: string }} Options */
 
-/** A named space of tuples. index.d.ts says more of each function. */
+/** A named collection of tuples. index.d.ts documents its methods. */
 export class Space {
     #store;
     #path;
@@ -47,9 +47,9 @@ export class Space {
     }
 
     /**
-     * Takes a tuple that shows later.
+     * Removes a delayed tuple.
      * @param {bigint} id
-     * @returns {Promise<any[] | null>} null if there is none, or if somebody works on it
+     * @returns {Promise<any[] | null>} null if there is no such tuple, or if it is held
      */
     async takeHidden(id) {
         const page = await this.#store.read(`${this.#path}/hidden`, () => `{"limit":1,"after":"${id - 1n}"}`, {});
@@ -120,7 +120,7 @@ export class Space {
 
     /**
      * @param {bigint} id
-     * @returns {Promise<any[] | null>} what it was; null if it is not there, or held
+     * @returns {Promise<any[] | null>} the tuple's fields, or null if it does not exist or is held
      */
     async takeById(id) {
         try {
@@ -283,15 +283,15 @@ export class Space {
 const written = ({ id, position }) => ({ id: BigInt(id), position });
 
 /**
- * Waits before another attempt: of many who change the same tuple at once, one succeeds.
+ * Backs off before another attempt, because only one of several concurrent changes of a tuple succeeds.
  * @param {number} attempt from 1
- * @param {import("./clock.js").Moment} began when the last one was sent
+ * @param {import("./clock.js").Moment} began the send time of the last attempt
  * @param {AbortSignal} [signal]
  */
 const spread = (attempt, began, signal) => pause(Math.random() * Math.min(2 ** attempt, 16) * since(began), signal);
 
 /**
- * Whether there was something to do it with.
+ * Resolves to false if the change found no tuple, and otherwise to true.
  * @param {Promise<unknown>} change
  */
 async function isThere(change) {

@@ -10,19 +10,19 @@ import { unlessAborted } from "./signals.js";
 /** @typedef {import("./session.js").Waiting} Waiting */
 /** @typedef {{ session: Session, sequence: number, reply: import("./servers.js").Reply }} Hold */
 
-/** What spaces need of a client: what only reads, what changes something once, and tuples that are held. */
+/** The operations that spaces need from a client: reads, changes that run exactly once, and holds. */
 export class Store {
-    /** For all that is done soon. */
+    /** The session for all requests that neither wait nor hold a tuple. */
     #shared = /** @type {Session | undefined} */ (undefined);
     /** @type {Promise<Session> | undefined} */
     #opening;
-    /** Each held tuple and each request that waits has a session of its own, so that it can end with that. These are free. */
+    /** The idle sessions. Each held tuple and each waiting request has its own session, so that ending the session cancels only that one. */
     #idle = /** @type {Session[]} */ ([]);
     #busy = /** @type {Set<Session>} */ (new Set());
-    /** What is tidied up after somebody has stopped waiting for it. */
+    /** Cleanup that continues in the background after its caller has stopped waiting. */
     #tidying = /** @type {Set<Promise<unknown>>} */ (new Set());
     #closing = new AbortController();
-    /** What ends at the latest when this is closed. */
+    /** The functions that `close` must call. */
     #atClose = /** @type {Set<() => Promise<unknown>>} */ (new Set());
 
     /**
@@ -35,9 +35,9 @@ export class Store {
     }
 
     /**
-     * Something that changes nothing; null if nothing matched in time.
+     * Sends a request that changes nothing. Resolves to null if nothing matches in time.
      * @param {string} path
-     * @param {(seconds: number) => string} body for a request that waits so long
+     * @param {(seconds: number) => string} body returns the body for a request with this timeout
      * @param {Waiting & { consistency?: string }} options
      */
     async read(path, body, { wait = 0, consistency, signal }) {
@@ -57,7 +57,7 @@ export class Store {
     }
 
     /**
-     * Something that is done once.
+     * Runs a change exactly once.
      * @param {string} method
      * @param {string} path
      * @param {string} [body]
@@ -71,7 +71,7 @@ export class Store {
             try {
                 return await session.change(method, path, body, waiting);
             } catch (error) {
-                // This process may have slept for longer than its session lives, which then does nothing. So another one does it.
+                // The session may have expired while this process slept. Then nothing was done, so retry in a new session.
                 const isUndone = isCode(error, "session-expired") && !(/** @type {StarlingError} */ (error).mayBeDone);
                 if (!isUndone || session === (await this.shared())) throw error;
             }
@@ -97,7 +97,7 @@ export class Store {
     }
 
     /**
-     * Takes a tuple and hides it. Whoever calls this gives the session back, or discards it.
+     * Takes a tuple, and hides it. The caller must give the session back, or discard it.
      * @param {string} path
      * @param {string} body
      * @param {Waiting} waiting
@@ -113,7 +113,7 @@ export class Store {
                 return null;
             } catch (error) {
                 this.discard(session);
-                // What a session took returns at its end, so a take can begin anew.
+                // An expired session returns its held tuples, so a take is safe to repeat.
                 if (!isCode(error, "session-expired") || this instanceof SessionStore) throw error;
             }
         }
@@ -130,11 +130,11 @@ export class Store {
 
     /**
      * @param {AbortSignal} [signal]
-     * @returns {Promise<Session>} kept until it is given back or discarded
+     * @returns {Promise<Session>} a session that is kept alive until it is given back or discarded
      */
     async borrow(signal) {
         const last = this.#idle.pop();
-        // Those below it were used even earlier.
+        // The other idle sessions are even older.
         if (!last?.isFresh) this.#idle = [];
         const session = last?.isFresh ? last : await this.#open(signal);
         this.#busy.add(session);
@@ -149,12 +149,12 @@ export class Store {
     }
 
     /**
-     * What it may hold or wait for ends.
+     * Ends a session, which releases its tuple and cancels its waiting request.
      * @param {Session} session
      * @param {number} [_held] the number of the take whose tuple it holds
      */
     discard(session, _held) {
-        // If this fails, the cluster ends it soon.
+        // If this fails, the session soon expires.
         if (this.#busy.delete(session)) this.tidy(() => session.end());
     }
 
@@ -164,7 +164,7 @@ export class Store {
     }
 
     /**
-     * Lets something go on that nobody waits for any more. `close` gives it some time.
+     * Runs cleanup in the background. `close` waits a while for it.
      * @param {(signal: AbortSignal) => Promise<unknown>} work
      */
     tidy(work) {
@@ -175,8 +175,8 @@ export class Store {
     }
 
     /**
-     * Waits for what is tidied up.
-     * @param {number} seconds at the most
+     * Waits for the background cleanup.
+     * @param {number} seconds the maximum
      */
     async settle(seconds = 2) {
         const [done, late] = [Promise.all(this.#tidying), new AbortController()];
@@ -185,16 +185,16 @@ export class Store {
     }
 
     /**
-     * Has `close` end something.
+     * Registers a function for `close` to call.
      * @param {() => Promise<unknown>} end
-     * @returns {() => void} to call if it has ended before
+     * @returns {() => void} a function that cancels the registration
      */
     atClose(end) {
         this.#atClose.add(end);
         return () => void this.#atClose.delete(end);
     }
 
-    /** Ends all sessions: what they hold returns. */
+    /** Ends all sessions, so that their held tuples return. */
     async close() {
         await Promise.allSettled([...this.#atClose].map((end) => end()));
         await this.settle(this.servers.requestTimeout);
@@ -209,7 +209,7 @@ export class Store {
     }
 }
 
-/** The same in one session, which ends as a whole. */
+/** A store that runs all requests in one session. */
 export class SessionStore extends Store {
     /**
      * @param {Servers} servers

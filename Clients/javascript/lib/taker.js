@@ -8,9 +8,9 @@ import { any, bind, bound, idOf } from "./templates.js";
 import { encodeTransaction, Holding } from "./transactions.js";
 import { decode } from "./values.js";
 
-/** Seconds after which a worker looks whether a paused queue goes on. */
+/** Seconds after which a worker checks whether a paused queue was resumed. */
 const PAUSED = 2;
-/** Places among the alternatives. */
+/** Indices into the alternatives. */
 const PAUSE = 0;
 const URGENT = 4;
 const TICK = 5;
@@ -18,7 +18,7 @@ const TICK = 5;
 /** @typedef {import("./transactions.js").Alternative} Alternative */
 /** @typedef {{ timeout?: number, signal?: AbortSignal }} Waiting */
 
-/** Takes the jobs of a queue, the most urgent first, and does what its schedules want. */
+/** Takes the jobs of a queue, the most urgent first, and runs its schedules when they are due. */
 export class Taker {
     #client;
     #spaces;
@@ -39,7 +39,7 @@ export class Taker {
 
     /**
      * @param {Waiting} waiting
-     * @returns {Promise<HeldJob | null>} null if there was none in time
+     * @returns {Promise<HeldJob | null>} null if no job arrives within the timeout
      */
     async take({ timeout = Infinity, signal } = {}) {
         this.#worker ||= isNode ? `${(await import("node:os")).hostname()} ${process.pid}` : globalThis.location?.host || "browser";
@@ -65,32 +65,32 @@ export class Taker {
         }
     }
 
-    /** Waits until takes that were aborted have given back what they got. */
+    /** Waits until aborted takes have released their jobs. */
     async settle() {
         await this.#client.store.settle();
     }
 
-    /** The first of what to look for: it is not worth a long request to look for everything once more. */
+    /** Returns only the first alternatives, to keep the request small. The next `take` looks for the others. */
     urgent() {
         return this.#alternatives(false).slice(PAUSE, URGENT);
     }
 
     /**
-     * The steps that begin a job.
+     * Returns the steps that start a job.
      * @param {unknown} id
      * @param {unknown} copy of the job's text. It only tells people what the worker does
      */
     #beginning(id, copy) {
         const space = this.#spaces.name("running");
         return [
-            // This tuple exists if the job's last worker has died.
+            // This tuple exists if the job's previous worker has died.
             { "take-if-any": { space, template: [id, any, any, any] } },
             { write: { space, tuple: [id, this.#worker, copy, ""], lease: KEPT.running } },
         ];
     }
 
     /**
-     * Begins a large job, which its session holds already.
+     * Starts a large job that its session already holds.
      * @param {import("./session.js").Session} session
      * @param {string} id
      */
@@ -100,8 +100,8 @@ export class Taker {
     }
 
     /**
-     * What to look for, in this order. Neither plain jobs nor those of normal priority wait for ever while there are others.
-     * @param {boolean} isLarge whether the next job leaves no room for the steps that begin it. They follow in a request of their own
+     * Returns the alternatives in order of priority. Plain jobs and jobs of normal priority with options alternate, so that neither kind starves.
+     * @param {boolean} isLarge whether the next job leaves no room for the steps that start it, so they follow in a separate request
      * @returns {Alternative[]}
      */
     #alternatives(isLarge) {
@@ -109,14 +109,14 @@ export class Taker {
         const steps = isLarge ? [] : this.#beginning(idOf(0), bound("what"));
         const job = (/** @type {unknown[]} */ ...options) => ({ guard: new Holding(jobs, ["job", bind("what", String), ...options]), steps });
         const [plain, normal] = [job(), job("normal", any(Object))];
-        // The id of a new tuple tells the cluster's time.
+        // The id of a new tuple contains the cluster's time.
         const tick = { guard: new Holding(jobs, ["tick", any(BigInt), any(BigInt)]), steps: [{ write: { space: control, tuple: ["now"], lease: 1 } }] };
         const paused = { guard: { read: { space: control, template: ["paused"] } } };
         return [paused, job("high", any(Object)), ...(this.#turns++ % 2 ? [normal, plain] : [plain, normal]), job("low", any(Object)), tick];
     }
 
     /**
-     * The job, if that was found. Whatever else it was ends here.
+     * Returns the job in a reply. Handles a pause or a tick, and returns null for those.
      * @param {import("./store.js").Hold} hold
      */
     async received(hold) {

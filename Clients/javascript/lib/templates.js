@@ -1,7 +1,7 @@
 import { StarlingError } from "./errors.js";
 import { encode, encodeWhole } from "./values.js";
 
-/** A field of a template that is no value. `json` is its text, and `convert` gives what it matched the type that was asked for. */
+/** A field of a template that is not a value. `json` is its encoding, and `convert` converts a matched value to the requested type. */
 export class Pattern {
     /**
      * @param {string} json
@@ -36,7 +36,7 @@ export function any(type) {
 }
 
 /**
- * Numbers or strings from one to another; with `open` without the second.
+ * Matches numbers or strings from `lower` to `upper`. With `open`, `upper` is excluded.
  * @param {number | bigint | string} lower
  * @param {number | bigint | string} upper
  * @param {{ open?: boolean }} options
@@ -48,13 +48,13 @@ export function between(lower, upper, { open = false } = {}) {
 }
 
 /**
- * Strings that begin so.
+ * Matches strings that begin with this text.
  * @param {string} text
  */
 export const prefix = (text) => new Pattern(`{"prefix":${encode(text, "prefix")}}`);
 
 /**
- * Strings in which the expression is found.
+ * Matches strings that contain the regular expression.
  * @param {string | RegExp} expression
  */
 export function regex(expression) {
@@ -63,21 +63,21 @@ export function regex(expression) {
 }
 
 /**
- * In a transaction: matches anything, or anything of a type, and keeps it for `bound`.
+ * In a transaction: matches anything, or any value of the type, and binds the value to a name for `bound`.
  * @param {string} name
  * @param {unknown} [type] as in `any(String)`
  */
 export const bind = (name, type) => new Pattern(`{"bind":${encode(name, "bind")}${type === undefined ? "" : `,${any(type).json.slice(1, -1)}`}}`);
 
 /**
- * In a transaction: what `bind` kept; with `plus` this whole number and so much more.
+ * In a transaction: refers to the value that `bind` bound to this name. For an integer, `plus` is added to it.
  * @param {string} name
  * @param {{ plus?: number }} options
  */
 export const bound = (name, { plus } = {}) => new Pattern(`{"formal":${encode(name, "bound")}${plus === undefined ? "" : `,"plus":${encodeWhole(plus, "plus")}`}}`);
 
 /**
- * In a transaction: the id of an earlier step's tuple. The guard is step 0.
+ * In a transaction: refers to the id of an earlier step's tuple. The guard is step 0.
  * @param {number} step
  */
 export const idOf = (step) => new Pattern(`{"id-of":${encode(step, "idOf")}}`);
@@ -86,7 +86,7 @@ export const idOf = (step) => new Pattern(`{"id-of":${encode(step, "idOf")}}`);
 const invalid = (problem) => new StarlingError("invalid-template", problem);
 
 /**
- * The JSON text of a template: values, patterns, and `any` or null for anything.
+ * Encodes a template as JSON. Its fields are values, patterns, and `any` or null for anything.
  * @param {readonly unknown[]} template
  */
 export function encodeTemplate(template) {
@@ -99,7 +99,7 @@ export function encodeTemplate(template) {
 }
 
 /**
- * What a template matched, with the types that it asks for.
+ * Converts the fields of a matched tuple to the types that the template asks for.
  * @param {readonly unknown[]} template
  * @param {any[]} fields
  * @returns {any}
@@ -111,7 +111,7 @@ export const converted = (template, fields) =>
     });
 
 /**
- * A template that matches what equals a tuple.
+ * Returns a template that matches tuples equal to this one.
  * @param {readonly unknown[]} tuple
  */
 export const equalTo = (tuple) => tuple.map((field) => (field === null ? any(null) : field));

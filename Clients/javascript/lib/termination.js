@@ -1,12 +1,12 @@
 import { isNode } from "./addresses.js";
 
-/** What to stop at the first SIGTERM, and to wait for. */
+/** The `stop` functions of the running work, to call at the first SIGTERM. */
 const works = /** @type {Map<object, () => void>} */ (new Map());
 let wasTold = false;
 
 /**
- * Lets work end with the jobs at hand when the program gets a SIGTERM. Then the signal takes its usual effect; a second one does at once. Nothing changes in
- * programs with a handler of their own.
+ * Lets work finish its running jobs when the program gets SIGTERM. After that the signal ends the program; a second one ends it at once. This does nothing if
+ * the program has its own handler.
  * @template Result
  * @param {() => void} stop
  * @param {() => Promise<Result>} work
@@ -29,7 +29,7 @@ export async function untilTerminated(stop, work) {
 }
 
 function handle() {
-    // Ours is gone: so another signal has its usual effect.
+    // Node has removed this listener, so a second signal has its usual effect. Any remaining listener is the program's own.
     if (process.listenerCount("SIGTERM") > 0) return;
     wasTold = true;
     for (const stop of works.values()) stop();

@@ -4,8 +4,8 @@ import { steady } from "./clock.js";
 import { direct } from "./direct.js";
 
 /**
- * What is renewed: a path and body for `POST`, how often, and the code of the error that says that it is gone. `state` has when the last request was sent
- * that renewed it, as a `Moment`'s two numbers, then whether it is gone, and until when this thread retries.
+ * A lease to renew: the path and body for `POST`, the interval, and the error code which means that the lease is gone. `state` has the send time of the last
+ * renewal (the two numbers of a `Moment`), then whether the lease is gone, and until when this thread retries.
  * @typedef {{ id: number, path: string, body?: string, every: number, gone: string, state: Float64Array }} Renewed
  * @typedef {{ machines?: { address: string, ip?: string }[], headers?: Record<string, string>, add?: Renewed, remove?: number, limit?: { id: number, seconds: number } }} Order
  * @typedef {{ address: string, ip?: string, fetch: import("./direct.js").Fetch, failed: number }} Machine `failed`: when it last failed
@@ -13,8 +13,8 @@ import { direct } from "./direct.js";
  */
 
 /**
- * The thread's view of the cluster: it sends each attempt to the machine whose last failure is the oldest.
- * It uses nothing outside of itself, because its text is all that the thread gets: so it also works in programs that were bundled into one file.
+ * The thread's view of the cluster. It sends each attempt to the machine whose last failure is the oldest. The function must be self-contained, because the
+ * thread gets only its source. That way it also works in programs that are bundled into one file.
  * @param {() => number} steady
  * @param {typeof import("./backoff.js").waitFor} waitFor
  * @param {(ip: string) => import("./direct.js").Fetch} [fetchAt] only in Node
@@ -39,7 +39,7 @@ function renewer(steady, waitFor, fetchAt) {
         count: () => machines.length,
         /**
          * @param {Renewed} thing
-         * @param {number} milliseconds for the answer
+         * @param {number} milliseconds the timeout
          * @returns {Promise<{ isDone?: boolean, isAnswered?: boolean, isLate?: boolean, retryAfter?: number }>}
          */
         async attempt({ path, body, gone, state }, milliseconds) {
@@ -69,7 +69,7 @@ function renewer(steady, waitFor, fetchAt) {
 }
 
 /**
- * Renews things for as long as the process lives, whatever its other threads compute. Like `renewer`, it uses nothing outside of itself.
+ * Renews leases for as long as the process lives, even if its other threads are blocked. Like `renewer`, it must be self-contained.
  * @param {() => number} steady
  * @param {typeof import("./backoff.js").backoff} backoff
  * @param {ReturnType<typeof renewer>} cluster
@@ -95,7 +95,7 @@ function renewAll(steady, backoff, cluster, listen, tell) {
             state[3] = hasReached && milliseconds ? steady() + milliseconds + 1000 : 0;
             if (timers.has(id)) tell({ id, state });
         };
-        // The time for an answer adapts to a slow server, which takes up to 4 s.
+        // The timeout adapts to a slow server, which may take up to 4 s.
         const longest = 4800;
         let limit = Math.min(Math.max(Math.min(1200, every * 500), 1.5 * latency), longest);
         while (timers.has(id) && steady() <= (ends.get(id) ?? Infinity)) {
@@ -130,7 +130,7 @@ function renewAll(steady, backoff, cluster, listen, tell) {
 
 /**
  * Starts the thread: a worker thread of Node, or a Web Worker.
- * @param {(news: { id: number, state: Float64Array }) => void} hear what was renewed or is gone
+ * @param {(news: { id: number, state: Float64Array }) => void} hear called when a lease was renewed or is gone
  * @param {() => void} fail called if there is no thread, because the page or process forbids it
  * @returns {Promise<Thread | undefined>}
  */
@@ -152,10 +152,10 @@ async function startInNode(hear, fail) {
     const start = `const { parentPort: port } = require("node:worker_threads");
         const fetchAt = (ip) => (${direct})(require("node:http"), require("node:https"), require("node:zlib"))(ip);
         (${renewAll})(${steady}, ${backoff}, (${renewer})(${steady}, ${waitFor}, fetchAt), (receive) => port.on("message", receive), (news) => port.postMessage(news));`;
-    // Its own flags, such as `--input-type=module`, are not for this text.
+    // The process's flags, such as `--input-type=module`, must not apply to this source.
     const worker = new Worker(start, { eval: true, execArgv: [], name: "starling" });
     worker.on("message", hear).on("error", fail).on("exit", fail);
-    worker.unref(); // Node may end
+    worker.unref(); // The thread must not keep Node running.
     return { post: (/** @type {Order} */ order) => worker.postMessage(order), stop: () => void worker.terminate() };
 }
 

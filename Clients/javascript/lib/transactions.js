@@ -3,12 +3,12 @@ import { encodeSeconds } from "./session.js";
 import { encodeTemplate, Pattern } from "./templates.js";
 import { decode, encode } from "./values.js";
 
-// Transactions as docs/programming/http.md has them, with values and patterns of this client.
+// Encodes transactions as in docs/programming/http.md, from this client's values and patterns.
 
 /** @typedef {string | { name: string }} SpaceName */
 /** @typedef {{ space: SpaceName, tuple: readonly unknown[], lease?: number, delay?: number, at?: Date | number }} Write */
 /** @typedef {{ space: SpaceName, template: readonly unknown[] }} Where */
-/** @typedef {Record<string, any>} Step one member: what it does */
+/** @typedef {Record<string, any>} Step an object whose only member names the action */
 /** @typedef {{ guard?: Step, steps?: readonly Step[] }} Alternative */
 
 /** @type {Record<string, (details: any) => string>} */
@@ -30,13 +30,13 @@ function encodeWhere({ space, template }) {
 }
 
 /**
- * A tuple with what earlier steps found.
+ * Encodes a tuple that may refer to the results of earlier steps.
  * @param {readonly unknown[]} tuple
  */
 const encodeExpression = (tuple) => `[${tuple.map((field, index) => (field instanceof Pattern ? field.json : encode(field, `field ${index}`))).join()}]`;
 
 /**
- * When a tuple shows that is written now.
+ * Encodes the delay or the time until which a new tuple is hidden.
  * @param {{ delay?: number, at?: Date | number }} later
  */
 function encodeLater({ delay, at }) {
@@ -56,7 +56,7 @@ export function encodeStep(step) {
 }
 
 /**
- * What a guard finds. One that holds is only for whoever ends that, so programs say `space.hold` instead.
+ * Encodes a guard. A holding guard is internal, because its caller must end the hold. Programs use `space.hold` instead.
  * @param {Step} guard
  */
 const encodeGuard = (guard) => (guard instanceof Holding ? `{"hold":${encodeWhere(guard.hold)}}` : encodeStep(guard));
@@ -82,7 +82,7 @@ export function encodeTransaction(alternatives, timeout) {
 }
 
 /**
- * What the guard and each step found or wrote.
+ * Decodes the tuples that the guard and each step found or wrote.
  * @param {any} json
  */
 export function decodeResults({ alternative, results }) {

@@ -1,6 +1,6 @@
 import { onAbort } from "./signals.js";
 
-/** Lets only so many do something at once, in the order in which they came. */
+/** A semaphore that admits its callers in the order of their arrival. */
 export class Turns {
     #free;
     #queue = /** @type {Set<() => void>} */ (new Set());

@@ -1,11 +1,11 @@
 import { StarlingError } from "./errors.js";
 
-// Values of tuples, as docs/programming/tuplespace.md writes them in JSON. The text is made here, because `JSON.stringify` cannot say 1e20 so that
-// it is a double and no integer.
+// Converts the fields of tuples to and from JSON, as in docs/programming/tuplespace.md. It builds the text itself, because `JSON.stringify` writes 1e20 as an
+// integer, not as a double.
 
-/** As the servers have it: lists and maps within each other. */
+/** The servers' limit on the nesting of lists and maps. */
 const NESTING = 32;
-/** Half of a character such as an emoji, as `slice` may leave it. Nothing can store that. */
+/** Matches a lone surrogate, such as half an emoji that `slice` has left. UTF-8 cannot encode it. */
 const HALF = /\p{Surrogate}/u;
 const INTEGERS = { least: -(2n ** 63n), most: 2n ** 63n - 1n };
 
@@ -16,9 +16,9 @@ const INTEGERS = { least: -(2n ** 63n), most: 2n ** 63n - 1n };
 const invalid = (place, problem) => new StarlingError("invalid-tuple", `${place}: ${problem}`);
 
 /**
- * The JSON text of a string.
+ * Encodes a string as JSON.
  * @param {string} text
- * @param {string} place how errors call it
+ * @param {string} place its name in error messages
  */
 export function encodeText(text, place) {
     const half = text.search(HALF);
@@ -27,13 +27,13 @@ export function encodeText(text, place) {
 }
 
 /**
- * A text without halves of characters.
+ * Replaces the lone surrogates in a text.
  * @param {string} text
  */
 export const whole = (text) => text.replace(new RegExp(HALF, "gu"), "\uFFFD");
 
 /**
- * The JSON text of a whole number.
+ * Encodes an integer as JSON.
  * @param {number} number
  * @param {string} place
  */
@@ -43,9 +43,9 @@ export function encodeWhole(number, place) {
 }
 
 /**
- * The JSON text of a value.
+ * Encodes a value as JSON.
  * @param {unknown} value
- * @param {string} place how errors call it
+ * @param {string} place its name in error messages
  * @returns {string}
  */
 export function encode(value, place, depth = 0) {
@@ -87,7 +87,7 @@ function encodeObject(value, place, depth) {
 }
 
 /**
- * Whether it is an object as `{}` makes them, also in another window.
+ * Whether a value is a plain object, even if it comes from another window.
  * @param {object} value
  */
 function isPlain(value) {
@@ -96,7 +96,7 @@ function isPlain(value) {
 }
 
 /**
- * The value that parsed JSON stands for.
+ * Converts parsed JSON to a value.
  * @param {any} json
  * @returns {any}
  */
@@ -113,13 +113,13 @@ export function decode(json) {
 function base64(view) {
     const bytes = new Uint8Array(view.buffer, view.byteOffset, view.byteLength);
     let text = "";
-    // In pieces: a call takes only so many arguments.
+    // Convert in pieces, because the number of a call's arguments is limited.
     for (let start = 0; start < bytes.length; start += 8192) text += String.fromCharCode(...bytes.subarray(start, start + 8192));
     return btoa(text);
 }
 
 /**
- * The JSON text of a tuple.
+ * Encodes a tuple as JSON.
  * @param {readonly unknown[]} fields
  */
 export function encodeTuple(fields) {

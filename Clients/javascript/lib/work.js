@@ -4,11 +4,11 @@ import { checkCount, checkSeconds } from "./job.js";
 import { encodeSeconds } from "./session.js";
 import { onAbort, unlessAborted } from "./signals.js";
 
-/** Seconds for which a worker with nothing to do waits at least while others of the same program are busy: their jobs may fail, and come again. */
+/** The minimum seconds that an idle slot waits while other slots are busy, because their jobs may fail and return. */
 const OTHERS_BUSY = 0.25;
-/** Characters of a result up to which the next job is taken by the same request. */
+/** The maximum length of a result whose request also takes the next job. */
 const SHORT = 4096;
-/** Seconds that a job which failed may come later than it should. */
+/** Seconds by which a failed job may return later than planned. */
 const LATE = 1;
 
 /** @typedef {import("./held-job.js").HeldJob} HeldJob */
@@ -16,14 +16,14 @@ const LATE = 1;
 /**
  * @typedef {object} Rules
  * @property {number} [timeout] seconds without a job until the work ends
- * @property {AbortSignal} [signal] ends it, with an error, after the jobs at hand
+ * @property {AbortSignal} [signal] ends the work with an error, after the running jobs
  * @property {number} [attempts]
  * @property {number} [concurrency] jobs at once
  * @property {number} [limit] seconds that one attempt may take
  * @property {number} [keep] seconds for which results stay
  */
 
-/** Does the jobs of a queue, some at a time, until none comes or it is stopped. */
+/** Takes and runs the jobs of a queue, several at a time, until none arrives or it is stopped. */
 export class Work {
     #taker;
     #make;
@@ -31,7 +31,7 @@ export class Work {
     #stopping = new AbortController();
     #done = 0;
     #busy = 0;
-    /** When a job failed last, and in how many seconds from then on it comes again. */
+    /** The time of the last failure, and the seconds from then until all failed jobs have returned. */
     #resting = { from: now(), seconds: 0 };
     /** @type {{ error: unknown } | undefined} */
     #failure;
@@ -53,12 +53,12 @@ export class Work {
         this.#rules = { ...rules, timeout, concurrency };
     }
 
-    /** Takes no other job, and ends after those at hand. */
+    /** Stops taking jobs. `run` ends after the running ones. */
     stop() {
         this.#stopping.abort();
     }
 
-    /** @returns {Promise<number>} how many results it made */
+    /** @returns {Promise<number>} the number of stored results */
     async run() {
         const { signal, concurrency } = this.#rules;
         signal?.throwIfAborted();
@@ -68,14 +68,14 @@ export class Work {
         } finally {
             forget();
         }
-        // Nothing stays hidden if the program ends now.
+        // Wait for aborted takes, so that no job stays hidden if the program exits now.
         await this.#taker.settle();
         if (this.#failure) throw this.#failure.error;
         return this.#done;
     }
 
     /**
-     * Ends the work with an error, after the jobs at hand.
+     * Ends the work with an error, after the running jobs.
      * @param {unknown} error
      */
     #fail(error) {
@@ -103,7 +103,7 @@ export class Work {
         const stopping = this.#stopping.signal;
         while (!stopping.aborted) {
             const rest = this.#resting.seconds - since(this.#resting.from);
-            // While others work or rest, there may be more to do when they fail.
+            // Keep waiting while jobs are running or awaiting a retry, because they may return to the queue.
             const timeout = Math.max(this.#rules.timeout, rest, this.#busy ? OTHERS_BUSY : 0);
             try {
                 const job = await this.#taker.take({ timeout, signal: stopping });
@@ -119,7 +119,7 @@ export class Work {
 
     /**
      * @param {HeldJob} held
-     * @returns {Promise<HeldJob | null>} the next one, if that came at once
+     * @returns {Promise<HeldJob | null>} the next job, if the same request has taken one
      */
     async #do(held) {
         const attempts = held.job.attempts ?? this.#rules.attempts;
@@ -128,11 +128,11 @@ export class Work {
         const end = limit ? held.limit(limit) : () => {};
         let result;
         try {
-            // Only a function that looks at more than the job's text may want to know.
+            // Save the request if the function takes only the job's text.
             if (this.#make.length !== 1) await held.countAttempts();
             const { signal } = held;
             const making = (async () => await this.#make(held.job.what, held))();
-            // Nobody can end a function. But its job ends, and others get their turn.
+            // A function cannot be cancelled. But its attempt ends, so that other jobs get their turn.
             result = await (limit ? unlessAborted(making, signal) : making);
             if (limit) signal.throwIfAborted();
             return await this.#store(held, result);
@@ -147,7 +147,7 @@ export class Work {
     /**
      * @param {HeldJob} held
      * @param {unknown} result
-     * @returns {Promise<HeldJob | null>} the next one, if that came at once
+     * @returns {Promise<HeldJob | null>} the next job, if the same request has taken one
      */
     async #store(held, result) {
         const { keep } = this.#rules;
@@ -176,7 +176,7 @@ export class Work {
             await held.release().catch(() => {});
             throw error;
         }
-        // Its result was refused, and it was given up.
+        // The result was refused, and the job was marked as failed.
         if (held.isOver) {
             if (error instanceof StarlingError && !error.mayBeDone) return;
             throw error;

@@ -1,14 +1,14 @@
-"""A client of Starling, a replicated tuplespace.
+"""A client for Starling, a replicated tuplespace.
 
     import starling
 
-    client = starling.connect()  # the cluster of `starling demo`, without an address or a key
+    client = starling.connect()  # finds the cluster of `starling demo`, without an address or a key
     jobs = client.space("jobs")
     jobs.write("resize", "cat.png", 640)
     with jobs.take("resize", str, range(1, 801), timeout=10) as (_, file, width):
-        print(f"resizing {file} to {width}")  # gone when the block ends, back in its place when it raises
+        print(f"resizing {file} to {width}")  # the tuple is removed when the block ends, or put back if it raises
 
-`starling.aio` is the same for `asyncio`. docs/programming/python.md has more.
+`starling.aio` has the same API for `asyncio`. See docs/programming/python.md.
 """
 
 from . import aio, steps

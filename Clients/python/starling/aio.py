@@ -1,4 +1,4 @@
-"""The client for `asyncio`: as `starling`, with `await` and `async with`."""
+"""The client for `asyncio`. It has the same API as `starling`, with `await` and `async with`."""
 
 from .client import Client, connect
 from .counter import Counter

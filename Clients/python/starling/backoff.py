@@ -22,7 +22,10 @@ class Backoff:
         self.failures = self.overloads = 0
 
     def after(self, problem: StarlingError | Unreachable | None = None, servers: int = 1) -> float:
-        """The seconds to wait after a failed attempt. - servers: the pause doubles after this many failures."""
+        """Returns the seconds to wait after a failed attempt.
+
+        - servers: the pause doubles after this many failures.
+        """
         if problem and problem.retry_after is not None:
             # All servers share one leader, so every refusal doubles the pause.
             step = min(FIRST_AFTER_OVERLOAD * 2.0 ** min(self.overloads, 9), LONGEST)

@@ -1,4 +1,4 @@
-"""Values and operations as bytes: docs/formats/tuples.md. `binary_reader` reads replies."""
+"""Encodes values and operations as in docs/formats/tuples.md. `binary_reader` decodes the replies."""
 
 import struct
 from typing import Any
@@ -32,7 +32,7 @@ TYPES = ("string", "number", "int", "float", "bool", "bytes", "list", "map", "sy
 
 
 def varint(number: int) -> bytes:
-    """Seven bits a byte, the lowest first."""
+    """Encodes a number with seven bits in each byte, the lowest first."""
     data = bytearray()
     while number > 0x7F:
         data.append(number & 0x7F | 0x80)
@@ -41,32 +41,32 @@ def varint(number: int) -> bytes:
 
 
 def sized(data: bytes) -> bytes:
-    """Behind its length."""
+    """Prefixes the data with its length."""
     return varint(len(data)) + data
 
 
 def text(words: str) -> bytes:
-    """A string."""
+    """Encodes a string as UTF-8, prefixed with its length."""
     return sized(words.encode())
 
 
 def u64(number: int) -> bytes:
-    """Of a fixed width."""
+    """Encodes a number in eight bytes, little-endian."""
     return struct.pack("<Q", number)
 
 
 def duration(seconds: float | None) -> bytes:
-    """A time-out or a lease."""
+    """Encodes a timeout or a lease. None means forever."""
     return b"\1" if seconds is None else b"\0" + varint(milliseconds(seconds))
 
 
 def milliseconds(seconds: float) -> int:
-    """Rounded; less than 0 is 0."""
+    """Rounds to milliseconds. Negative values become 0."""
     return max(0, round(seconds * 1000))
 
 
 def value(json: Any) -> bytes:
-    """A field of a tuple, of its JSON form."""
+    """Encodes a tuple's field from its JSON form."""
     match json:
         case None | bool():
             return bytes([SINGLES.index(json)])
@@ -86,15 +86,15 @@ def value(json: Any) -> bytes:
 
 
 class Expressions:
-    """Tuples and templates, in which variables have numbers in place of their names."""
+    """Encodes tuples and templates, and replaces the names of variables by numbers."""
 
     def __init__(self) -> None:
         self.names: list[str] = []
-        # Whether there is anything that the first servers do not know: many steps, holds, sums, and writes that show later.
+        # Whether the transaction needs features that the first release lacks: many steps, holds, sums or delayed writes.
         self.is_extended = False
 
     def known(self, json: Any) -> bytes:
-        """A value, or what stands for one."""
+        """Encodes a value, a variable or a step's id."""
         match json:
             case {"formal": name}:
                 if name not in self.names:
@@ -156,7 +156,7 @@ class Expressions:
 
 
 def operation(asked: Operation[Any]) -> bytes:
-    """A command or a query, without what goes before it."""
+    """Encodes a command or a query, without its header."""
     expressions = Expressions()
     match asked:
         case Write(space, fields, None):
@@ -204,7 +204,7 @@ def operation(asked: Operation[Any]) -> bytes:
 
 
 def page(asked: TakeAll | ReadAll) -> bytes:
-    """Which part of all matches."""
+    """Encodes the limit, the order and the start of a page."""
     if asked.after is None:
         return varint(asked.limit) + bytes([asked.newest])
     return varint(asked.limit) + (b"\5" if asked.newest else b"\2") + u64(asked.after)

@@ -1,4 +1,4 @@
-"""Reads values and replies from the bytes of docs/formats/tuples.md."""
+"""Decodes values and replies as in docs/formats/tuples.md."""
 
 import struct
 from typing import Any, Self
@@ -15,7 +15,7 @@ superseded position-gone busy no-leader disk-full outcome-unknown not-allowed st
 
 
 class Reader:
-    """Reads what a server sent."""
+    """Decodes the bytes that a server sent."""
 
     def __init__(self, data: bytes) -> None:
         self.data, self.at = data, 0
@@ -93,7 +93,7 @@ class Reader:
         return Event(kind, id, self.fields(), position, caller)
 
     def reply(self, asked: Operation[Any], position: str) -> Any:
-        """What the operation promises. Raises `StarlingError` for a failure."""
+        """Decodes the result of an operation. Raises `StarlingError` if the reply is a failure."""
         code = self.byte()
         match code:
             case 0:
@@ -124,12 +124,12 @@ class Reader:
         raise StarlingError("unsupported", f"a server sent a reply of kind {code}, which this client does not know")
 
     def hidden(self) -> tuple[int, int]:
-        """The id of a hidden tuple, and its reservation, if it has one."""
+        """Decodes the id of a hidden tuple, and the number of its reservation, or 0 if it has none."""
         id, _, _, is_reserved = self.u64(), self.fields(), self.text(), self.byte()
         return id, self.reservation() if is_reserved else 0
 
     def reservation(self) -> int:
-        """Behind it is when it ends."""
+        """Decodes a reservation's number, and skips its end time."""
         number, _ = self.u64(), self.varint()
         return number
 

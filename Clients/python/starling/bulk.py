@@ -1,4 +1,4 @@
-"""Writes many tuples by few requests."""
+"""Writes many tuples with few requests."""
 
 import json
 from collections.abc import Iterator, Sequence
@@ -12,7 +12,10 @@ BYTES = 900_000
 
 
 async def write_all(sessions: Sessions, writes: Sequence[Step], at_once: int) -> list[int]:
-    """Returns the ids of what the steps write. - at_once: so many are written as one."""
+    """Runs the write steps, and returns the ids of their tuples.
+
+    - at_once: the maximum number of steps in one transaction.
+    """
     ids: list[int] = []
     for piece in pieces(writes, at_once):
         done = await sessions.do(Transaction([transaction(*piece)], 0.0))
@@ -21,7 +24,7 @@ async def write_all(sessions: Sessions, writes: Sequence[Step], at_once: int) ->
 
 
 def pieces(writes: Sequence[Step], at_once: int) -> Iterator[list[Step]]:
-    """So many steps at the most, and so many bytes unless a single one has more."""
+    """Splits the steps into batches of at most `at_once` steps and `BYTES` bytes. A larger step gets its own batch."""
     piece: list[Step] = []
     size = 0
     for step in writes:

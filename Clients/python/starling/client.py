@@ -1,4 +1,4 @@
-"""The client, for `asyncio`."""
+"""The client for `asyncio`."""
 
 import os
 from collections.abc import Callable, Sequence
@@ -25,54 +25,58 @@ Transport = Literal["http", "zeromq"]
 
 
 class Client:
-    """A client of one cluster, for as many tasks as you like. `connect` makes one."""
+    """A client of one cluster. Any number of tasks may share it. Create one with `connect`."""
 
     def __init__(self, cluster: Cluster, session_seconds: float, heartbeat: Heartbeat) -> None:
         self._cluster = cluster
         self._sessions = Sessions(cluster, session_seconds, heartbeat)
 
     def space(self, name: str) -> Space:
-        """The space of this name. This sends nothing."""
+        """Returns the space with this name. This sends no request."""
         return Space(self._cluster, self._sessions, name)
 
     async def run(self, *alternatives: Alternative, timeout: float | None = 0.0) -> Done | None:
-        """Does the first `transaction` whose guard finds something, as one; None if none does in time.
+        """Atomically runs the first `transaction` whose guard matches. Returns None if no guard matches within the timeout.
 
-        Raises `statement-failed` if a step cannot be done. Then nothing is.
+        Raises `statement-failed` if a step fails. In that case nothing is changed.
         """
         return await self._sessions.do(Transaction(list(alternatives), timeout))
 
     def queue(self, name: str) -> Queue:
-        """A queue of jobs that are done although workers die."""
+        """Returns the job queue with this name. Its jobs are done even if workers die."""
         self.space(f"{name} control")
         return Queue(self._sessions, name)
 
     def counter(self, name: str) -> Counter:
-        """A number that many change at once."""
+        """Returns the counter with this name. Many clients may change it at the same time."""
         return Counter(self._sessions, name)
 
     def limiter(self, name: str, calls: int, seconds: float) -> Limiter:
-        """At most so many calls in so many seconds, over all machines. Whoever says the same shares the limit."""
+        """Returns a rate limiter that allows `calls` calls in `seconds` seconds.
+
+        All clients that pass the same arguments share the limit.
+        """
         return Limiter(self._sessions, name, calls, seconds)
 
     def lock(self, name: str, *, holder: str = "", lease: float = 10.0) -> Lock:
-        """A lock with one holder at a time.
+        """Returns the lock with this name. It has one holder at a time.
 
-        - holder: a name that others see. - lease: how long the lock stays after its holder's death.
+        - holder: a name that other clients can see.
+        - lease: the seconds for which the lock stays held after its holder dies.
         """
         return Lock(self.space("locks"), self._sessions, name, holder, lease)
 
     def election(self, name: str, *, candidate: str = "", lease: float = 10.0) -> Lock:
-        """A lock for leaders: whoever holds it leads. The fencing token is the term."""
+        """Returns a lock for leader election: its holder is the leader, and the fencing token is the term."""
         return self.lock(f"leader of {name}", holder=candidate, lease=lease)
 
     async def close(self) -> None:
-        """Returns what is still held, and ends the connections."""
+        """Releases all held tuples, and closes the connections."""
         await self._sessions.close()
         await self._cluster.close()
 
     async def leave(self) -> None:
-        """Returns what is still held, and disturbs nobody who waits."""
+        """Releases all held tuples, but lets requests in flight continue."""
         await self._cluster.rest()
         await self._sessions.close(but_busy=True)
 
@@ -91,16 +95,17 @@ def connect(
     timeout: float | None = None,
     session_timeout: float = 30.0,
 ) -> Client:
-    """A client of the cluster that the command line speaks with: that of `starling demo` or `starling login`, or of the environment.
+    """Returns a client. Without arguments it uses the same cluster as the command line.
 
-    Raises `ConfigurationError` at once if no cluster, or not all of it, is known. The first request connects.
+    That cluster comes from the environment, `starling demo` or `starling login`. Raises `ConfigurationError` at once if settings are
+    missing. The first request opens the connection.
 
-    - servers: addresses, for another cluster: `http://127.0.0.1:7480`, or for ZeroMQ `127.0.0.1:7460`.
-    - client_file: of `starling cluster plan`, with all servers and their keys.
-    - token: who this program is.
-    - transport: "zeromq" needs pyzmq.
-    - timeout: for how many seconds the servers are tried, besides the time that a request may wait.
-    - session_timeout: so many seconds after the death of this program, what it has taken returns.
+    - servers: the addresses of another cluster, such as `http://127.0.0.1:7480`, or `127.0.0.1:7460` for ZeroMQ.
+    - client_file: the file from `starling cluster plan` that lists all servers and their keys.
+    - token: the access token of this program.
+    - transport: "http" or "zeromq", which needs pyzmq.
+    - timeout: the seconds for which a request is retried, in addition to the time that it may wait for a tuple.
+    - session_timeout: the seconds after which held tuples return to their spaces if this program dies.
     """
     settings = find(servers, client_file, token)
     if not 1 <= session_timeout <= 3600:
@@ -111,7 +116,7 @@ def connect(
 
 
 def make_client(settings: Settings, transport: Transport, session_timeout: float) -> Client:
-    """A client of the cluster in the settings."""
+    """Returns a client of the cluster that the settings describe."""
     if transport not in ("http", "zeromq"):
         raise ConfigurationError(f"transport is 'http' or 'zeromq', and not {transport!r}")
     make = web_servers(settings) if transport == "http" else native_servers(settings)
@@ -128,7 +133,7 @@ def make_client(settings: Settings, transport: Transport, session_timeout: float
 
 
 def web_servers(settings: Settings) -> Callable[[Contact], Server | Name]:
-    """A function that makes servers for HTTP."""
+    """Returns a factory for HTTP servers."""
 
     def make(contact: Contact) -> Server | Name:
         try:
@@ -140,7 +145,7 @@ def web_servers(settings: Settings) -> Callable[[Contact], Server | Name]:
 
 
 def native_servers(settings: Settings) -> Callable[[Contact], Server | Name]:
-    """A function that makes servers for ZeroMQ."""
+    """Returns a factory for ZeroMQ servers."""
     try:
         from .zeromq import Contexts, native_server
     except ImportError:

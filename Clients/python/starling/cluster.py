@@ -1,4 +1,4 @@
-"""Asks one server after another until one answers."""
+"""Sends a request to one server after another until one answers."""
 
 import asyncio
 import contextlib
@@ -16,33 +16,33 @@ from .operations import Event, Fields, Now, Operation, Place
 from .server import Contact, Server
 
 Result = TypeVar("Result")
-# Seconds after which a request is sent again although its server lives: a proxy may hide that the request's server is gone.
+# Seconds after which a request is sent again even if its server seems alive: a proxy may hide that the request's server is gone.
 ATTEMPT = 20.0
 # Seconds that an event stream must work before its next failure counts as the first one.
 STEADY = 2.0
 
 
 class Cluster:
-    """Servers that all do the same."""
+    """The servers of one cluster. Any of them can serve any request."""
 
     def __init__(self, servers: Sequence[Server | Name], token: str, patience: float) -> None:
         self.servers = [*servers]
         self.token = token
         self.patience = patience
-        # So that clients spread over all servers.
+        # A random start spreads the clients over all servers.
         self.turn = random.randrange(len(servers))
         self.learning: asyncio.Task[None] | None = None
-        # Seconds that the last urgent request took. The next one gets more, or it would be sent to a slow cluster again and again.
+        # Seconds that the last urgent request took. The next one gets more time, or a slow cluster would receive it repeatedly.
         self.latency = 0.0
-        # Gets the servers of the cluster as soon as one has listed them.
+        # Called with the cluster's servers as soon as one of them has listed them.
         self.learned: Callable[[Sequence[Contact]], None] = lambda _: None
         self.loop: asyncio.AbstractEventLoop | None = None
         self.process = os.getpid()
-        # How often it has begun to work in another event loop or process.
+        # The number of times that this object has moved to another event loop or process.
         self.moves = 0
 
     def settle(self) -> int:
-        """Works in the running event loop from now on. Returns how often that was a new one."""
+        """Binds this object to the running event loop. Returns the number of times that the loop has changed."""
         loop = asyncio.get_running_loop()
         if loop is not self.loop or self.process != os.getpid():
             if self.loop and not self.loop.is_closed() and self.process == os.getpid():
@@ -54,7 +54,10 @@ class Cluster:
         return self.moves
 
     async def ask(self, operation: Operation[Result], place: Place | None = None) -> Result:
-        """Repeats the operation until it is done or refused, or time is over. It has to bear that: a command does by its place."""
+        """Retries the operation until it succeeds, is refused or times out.
+
+        The operation must be safe to repeat. A command is, because of its sequence number.
+        """
         self.settle()
         began = time.monotonic()
         deadline = math.inf if operation.timeout is None else began + operation.timeout + self.patience
@@ -75,7 +78,7 @@ class Cluster:
             except TimeoutError:
                 search.unanswered(entry, seconds, reached=server is not None)
                 if operation.later(time.monotonic() - began).timeout == 0:
-                    # The server or the link is slow, and another attempt that is as short would fail as well.
+                    # The server or the link is slow, so another attempt with the same timeout would fail, too.
                     limit *= 2
                 else:
                     # The request has only waited for a tuple.
@@ -96,23 +99,23 @@ class Cluster:
             self.turn += next((step for step in range(1, count + 1) if not self.servers[(turn + step) % count].is_avoided()), 1)
 
     async def learn(self, server: Server) -> None:
-        """Finds the others, for whoever named one or two, or has an old client file."""
+        """Discovers the other servers, in case the program named only some, or has an old client file."""
         with contextlib.suppress(StarlingError, Unreachable):
             self.learned(await server.neighbours())
 
     def add(self, servers: Sequence[Server | Name]) -> None:
-        """Adds the servers that are new."""
+        """Adds the servers that are not known yet."""
         known = {str(server) for server in self.servers}
         # Requests stay at their server when the list grows.
         self.turn %= len(self.servers)
         self.servers += [server for server in servers if str(server) not in known]
 
     async def now(self, space: str, template: Fields) -> str:
-        """The position behind all that was written so far."""
+        """Returns the position after all writes so far."""
         return await self.ask(Now(space, template))
 
     async def events(self, space: str, template: Fields, after: str) -> AsyncIterator[Event]:
-        """Each event behind the position once, whichever servers die."""
+        """Yields each event after the position exactly once, even if servers fail."""
         self.settle()
         search = Search(self)
         while True:
@@ -139,23 +142,23 @@ class Cluster:
             await search.pause()
 
     async def rest(self) -> None:
-        """Does nothing more but what it is asked for."""
+        """Stops the background discovery of servers."""
         if self.learning:
             self.learning.cancel()
             await asyncio.wait({self.learning})
 
     async def close(self) -> None:
-        """Ends all connections."""
+        """Closes all connections."""
         await self.rest()
         for server in self.servers:
             await server.close()
 
 
 class Search:
-    """What the servers said of one request."""
+    """The attempts of one request, and their errors."""
 
     def __init__(self, cluster: Cluster, changes: bool = False, backoff: Backoff | None = None) -> None:
-        """- changes: whether the request changes something."""
+        """`changes` says whether the request changes the cluster's state."""
         self.cluster, self.changes = cluster, changes
         self.backoff = backoff or Backoff()
         self.refusals: dict[int, str] = {}
@@ -170,7 +173,7 @@ class Search:
         self.attempts += 1
 
     def missed(self, server: Server | Name, problem: StarlingError | Unreachable) -> None:
-        """Raises what no other server would change."""
+        """Records a failed attempt. Raises the error if no other server would answer differently."""
         self.problem = problem
         if isinstance(problem, StarlingError):
             if problem.code not in PASSING:
@@ -184,20 +187,20 @@ class Search:
         self.may_be_done |= problem.reached and not problem.refused
         if problem.refused:
             self.refusals[id(server)] = f"{server}: {problem}"
-            # Twice, for a server may have died just then.
+            # Ask each server twice, because one may have died just during the handshake.
             if len(self.refusals) == len(self.cluster.servers) and self.attempts >= len(self.cluster.servers):
                 raise ConfigurationError("no server can be used. " + "; ".join(self.refusals.values()), "refused")
 
     def unanswered(self, server: Server | Name, seconds: float, reached: bool) -> None:
-        """Has said nothing for so long."""
+        """Records an attempt that got no response within `seconds`."""
         told = self.last
         self.missed(server, Unreachable("it has not answered yet", reached=reached))
-        # When time was nearly over, what was told before says more.
+        # The last attempt had almost no time, so the previous error is more informative.
         if seconds < 1 and self.attempts:
             self.last = told
 
     def explained(self, error: StarlingError) -> StarlingError:
-        """With what to do about rights."""
+        """Adds advice to an error about a missing or unknown token."""
         if error.code == "unknown-token" or (error.code == "not-allowed" and not self.cluster.token):
             hint = "needs another token" if self.cluster.token else "shows no token"
             error = StarlingError(
@@ -206,7 +209,7 @@ class Search:
         return error
 
     def given_up(self) -> StarlingError:
-        """After the last attempt."""
+        """Returns the error to raise after the last attempt."""
         told = f"no server has done this within {self.cluster.patience:g} s. The last attempt: {self.last.message}"
         may_be_done = self.changes and self.may_be_done
         error = StarlingError("outcome-unknown" if may_be_done else self.last.code, told)

@@ -1,4 +1,4 @@
-"""The config file of the command line, as far as people write it: one `name: value` a line, and lists."""
+"""Parses the command line's config file. It supports a subset of YAML: one `name: value` on each line, and lists."""
 
 import re
 from pathlib import Path
@@ -10,7 +10,7 @@ ITEM = re.compile(r" *- +(.*)")
 
 
 def read(path: Path) -> dict[str, str]:
-    """The settings in it; lists are joined by commas."""
+    """Returns the settings in the file. The items of a list are joined by commas."""
     try:
         lines = path.read_text(encoding="utf-8").splitlines()
     except (OSError, ValueError) as error:
@@ -34,6 +34,6 @@ def read(path: Path) -> dict[str, str]:
 
 
 def plain(text: str) -> str:
-    """Without quotes."""
+    """Strips white space and quotes."""
     text = text.strip()
     return text[1:-1] if len(text) > 1 and text[0] == text[-1] and text[0] in "'\"" else text

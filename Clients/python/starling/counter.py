@@ -1,6 +1,6 @@
-"""A number that many change at once.
+"""A counter that many clients can change at the same time.
 
-("counter", name, number)  in the space "counters"
+It is stored as ("counter", name, number) in the space "counters".
 """
 
 from .operations import Found, Read, Transaction
@@ -12,13 +12,13 @@ SPACE = "counters"
 
 
 class Counter:
-    """Begins at 0. No addition is lost or done twice, whichever servers die."""
+    """A shared counter that starts at 0. No addition is lost or applied twice, even if servers fail."""
 
     def __init__(self, sessions: Sessions, name: str) -> None:
         self._sessions, self.name = sessions, name
 
     async def add(self, n: int = 1) -> int:
-        """Adds a whole number, which may be below 0. Returns the new sum."""
+        """Adds an integer, which may be negative. Returns the new value."""
         more = transaction(
             replace(0, "counter", self.name, bound("sum", plus=n)), guard=read(SPACE, "counter", self.name, bind("sum", int))
         )
@@ -28,6 +28,6 @@ class Counter:
         return n + old.fields[2] if isinstance(old, Found) else n
 
     async def value(self) -> int:
-        """The sum; 0 if nobody has added anything."""
+        """Returns the current value, which is 0 if nothing was added yet."""
         found = await self._sessions.cluster.ask(Read(SPACE, template_json(("counter", self.name, int)), 0.0))
         return found.fields[2] if found else 0

@@ -1,4 +1,4 @@
-"""When a schedule is due: the five fields of cron, in a time zone. Tests/Clients/cron.json has the cases that all packages agree on."""
+"""Computes when a schedule is due, from the five fields of cron and a time zone. All clients must pass Tests/Clients/cron.json."""
 
 import re
 from collections.abc import Iterator
@@ -9,7 +9,7 @@ from zoneinfo import ZoneInfo
 SHORT = {"@hourly": "0 * * * *", "@daily": "0 0 * * *", "@weekly": "0 0 * * 0", "@monthly": "0 0 1 * *"}
 MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec".split()
 DAYS = "sun mon tue wed thu fri sat".split()
-# Each field's name, least and greatest number, and the words for its numbers from the least on.
+# Each field's name, minimum and maximum, and the names of its values, starting at the minimum.
 FIELDS: tuple[tuple[str, int, int, list[str]], ...] = (
     ("minute", 0, 59, []),
     ("hour", 0, 23, []),
@@ -18,7 +18,7 @@ FIELDS: tuple[tuple[str, int, int, list[str]], ...] = (
     ("day of the week", 0, 7, DAYS),
 )
 PART = re.compile(r"(?:(\*)|(\w+)(?:-(\w+))?)(?:/(\d+))?", re.ASCII)
-# The 29th of February can be a given day of the week after 40 years at the latest.
+# It can take up to 40 years until 29 February falls on a given day of the week.
 HORIZON = 41 * 366
 
 
@@ -29,7 +29,7 @@ class Cron(NamedTuple):
     hours: frozenset[int]
     days: frozenset[int]
     months: frozenset[int]
-    # From 0, Sunday.
+    # Sunday is 0.
     weekdays: frozenset[int]
     # Both day fields are restricted, so a day matches if one of them does.
     is_either: bool
@@ -37,7 +37,7 @@ class Cron(NamedTuple):
 
     @classmethod
     def read(cls, text: str, zone: str = "UTC") -> Self:
-        """Raises ValueError if the text is not in cron's format, never comes, or if the time zone is unknown."""
+        """Parses a schedule. Raises ValueError if the text is not in cron's format, if it is never due, or if the time zone is unknown."""
         fields = SHORT.get(text.strip().lower(), text).split()
         if len(fields) != len(FIELDS):
             raise ValueError(
@@ -51,19 +51,19 @@ class Cron(NamedTuple):
         return cron
 
     def next(self, after: datetime) -> datetime:
-        """The first due time later than that."""
+        """Returns the first due time after `after`."""
         local = after.astimezone(self.zone).replace(tzinfo=None)
         for day in self.dates(local.date()):
             for hour in sorted(self.hours):
                 for minute in sorted(self.minutes):
                     wall = datetime.combine(day, time(hour, minute))
-                    # Times that a change of the clock repeats are due the first time only, so the next one may be much later.
+                    # A time that occurs twice when the clock is set back is due only the first time, so the next one may be much later.
                     if wall >= local.replace(second=0, microsecond=0) and (due := instant(wall, self.zone)) > after:
                         return due
         raise ValueError("no due time is left before the year 9999")
 
     def dates(self, first: date) -> Iterator[date]:
-        """All days that match, from the first on."""
+        """Yields all matching days, starting at `first`."""
         for number in range(min(HORIZON, (date.max - first).days)):
             day = first + timedelta(number)
             if day.month in self.months:
@@ -73,7 +73,7 @@ class Cron(NamedTuple):
 
 
 def numbers(field: str, name: str, least: int, greatest: int, words: list[str]) -> frozenset[int]:
-    """The numbers that a field matches."""
+    """Returns the numbers that a field matches."""
 
     def number(word: str) -> int:
         found = words.index(word.lower()) + least if word.lower() in words else int(word) if word.isdecimal() else -1
@@ -84,11 +84,11 @@ def numbers(field: str, name: str, least: int, greatest: int, words: list[str]) 
     found = set[int]()
     for part in field.split(","):
         match = PART.fullmatch(part)
-        # A step needs a range: people disagree on what 5/10 means.
+        # A step needs a range, because implementations of cron disagree on what 5/10 means.
         if not match or (match[4] and match[2] and not match[3]) or (match[4] and not int(match[4])):
             raise ValueError(f"the {name} is a number, a range such as 1-5, or either with a step such as */15 or 1-9/2, and not {part!r}")
         first, last = (least, greatest) if match[1] else (number(match[2]), number(match[3] or match[2]))
-        # Sunday ends a week as well as it begins one.
+        # Sunday can also end a range, as in fri-sun.
         if words is DAYS and last == 0 < first:
             last = 7
         if first > last:
@@ -98,7 +98,7 @@ def numbers(field: str, name: str, least: int, greatest: int, words: list[str]) 
 
 
 def time_zone(name: str) -> tzinfo:
-    """Raises ValueError for an unknown one."""
+    """Returns the time zone with this name. Raises ValueError if it is unknown."""
     if name == "UTC":
         return UTC
     try:
@@ -110,11 +110,11 @@ def time_zone(name: str) -> tzinfo:
 
 
 def instant(wall: datetime, zone: tzinfo) -> datetime:
-    """When a clock on the wall shows this for the first time. For a time that it skips: the moment after the gap."""
+    """Returns the first instant with this local time. If daylight saving skips the time, returns the instant after the gap."""
     due = wall.replace(tzinfo=zone).astimezone(UTC)
     if due.astimezone(zone).replace(tzinfo=None) == wall:
         return due
-    # The clock changes between these two.
+    # The offset changes between these two instants. Find the change by bisection.
     before, behind = wall.replace(tzinfo=zone, fold=1).astimezone(UTC), due
     while behind - before > timedelta(seconds=1):
         middle = (before + (behind - before) / 2).replace(microsecond=0)

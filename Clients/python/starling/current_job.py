@@ -1,4 +1,4 @@
-"""What the function of a job may know and say."""
+"""The job as its function sees it."""
 
 from .held_job import HeldJob
 from .operations import Count, Transaction
@@ -7,26 +7,26 @@ from .templates import template_json
 
 
 class CurrentJob:
-    """The second argument of functions that take one."""
+    """The job that is being worked on. A job's function receives it if it has a second parameter."""
 
     def __init__(self, held: HeldJob, attempt: int) -> None:
-        """- attempt: from 1 on."""
+        """`attempt` is 1 for the first attempt."""
         self._held, self.id, self.attempt = held, held.id, attempt
         self.is_late = False
 
     @classmethod
     async def of(cls, held: HeldJob) -> "CurrentJob":
-        """Asks how often it has failed."""
+        """Creates the object, and counts the job's failed attempts to number this one."""
         count = Count(held.spaces.errors, template_json([str(held.id), str]))
         return cls(held, 1 + await held.sessions.cluster.ask(count))
 
     @property
     def is_lost(self) -> bool:
-        """Whether its time is over, or another worker has it: nobody wants the result any more."""
+        """Whether the job has exceeded its time limit, or another worker has it. In that case the result will be discarded."""
         return self.is_late or self._held.session.is_over
 
     async def progress(self, text: str) -> None:
-        """Says how far it is, for `queue.progress`."""
+        """Reports the job's progress, which `queue.progress` returns."""
         running = read(self._held.spaces.running, self.id, bind("worker", str), bind("what", str), str)
         changed = replace(0, self.id, bound("worker"), bound("what"), text)
         await self._held.sessions.do(Transaction([transaction(changed, guard=running)], 0.0))

@@ -1,4 +1,4 @@
-"""HTTP/1.1 over asyncio, as far as Starling's API needs it."""
+"""A minimal HTTP/1.1 client for asyncio, with only the features that Starling's API needs."""
 
 import asyncio
 import ssl
@@ -9,22 +9,22 @@ from urllib.parse import urlsplit
 from .errors import Unreachable
 
 CONNECTING = 6.0
-# Of a line: an event may hold a tuple of 1 MiB, which JSON makes longer.
+# The maximum length of a line. An event may hold a tuple of 1 MiB, which is longer as JSON.
 LINE = 16 << 20
 
 
 class Address(NamedTuple):
-    """Where a server's HTTP is."""
+    """The HTTP address of a server."""
 
     host: str
     port: int
     is_secure: bool
-    # Of a proxy that serves the API below one.
+    # The path prefix, if a proxy serves the API below one.
     path: str = ""
 
     @classmethod
     def read(cls, text: str) -> Self:
-        """Raises ValueError for what is neither HOST:PORT nor an http address."""
+        """Parses HOST:PORT or an HTTP URL. Raises ValueError for anything else."""
         parts = urlsplit(text if "://" in text else f"http://{text}")
         port = parts.port or {"http": 80, "https": 443}.get(parts.scheme)
         if (
@@ -41,7 +41,7 @@ class Address(NamedTuple):
 
     @property
     def authority(self) -> str:
-        """As a request names it."""
+        """The value of the Host header."""
         host = f"[{self.host}]" if ":" in self.host else self.host
         return host if self.port == (443 if self.is_secure else 80) else f"{host}:{self.port}"
 
@@ -50,7 +50,7 @@ class Address(NamedTuple):
 
 
 class Response(NamedTuple):
-    """The beginning of an answer; its body is read from the connection."""
+    """The status and headers of a response. Its body is read from the connection."""
 
     status: int
     headers: Mapping[str, str]
@@ -63,7 +63,7 @@ class Response(NamedTuple):
 
 
 class Exchange:
-    """One connection, for one request after another. What breaks raises `Unreachable`."""
+    """One connection, for one request at a time. Its methods raise `Unreachable` if the connection fails."""
 
     def __init__(self, address: Address, reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
         self.address, self.reader, self.writer = address, reader, writer
@@ -72,7 +72,7 @@ class Exchange:
 
     @classmethod
     async def open(cls, address: Address, ip: str) -> Self:
-        """Connects to one IP address of the host within some seconds. The certificate must be valid for the host."""
+        """Connects to one IP address of the host, with a timeout. The certificate must be valid for the host."""
         name = address.host if address.is_secure else None
         secure = ssl.create_default_context() if address.is_secure else None
         try:
@@ -86,7 +86,7 @@ class Exchange:
             raise Unreachable(error.strerror or str(error), reached=False) from None
 
     async def ask(self, method: str, path: str, headers: Mapping[str, str], body: bytes) -> Response:
-        """Sends a request, and returns the beginning of its answer."""
+        """Sends a request, and returns the status and headers of the response."""
         fields = {"Host": self.address.authority, "Content-Length": str(len(body)), **headers}
         lines = [f"{method} {self.address.path}{path} HTTP/1.1", *(f"{name}: {value}" for name, value in fields.items())]
         try:
@@ -94,7 +94,7 @@ class Exchange:
             await self.writer.drain()
             await self.begin()
             version, status = (await self.line()).split(" ")[:2]
-            # Without its first letter. Before 1.1 a connection was for one request unless the server says otherwise.
+            # `begin` has consumed the first letter. HTTP/1.0 closes the connection after each request unless a header says otherwise.
             answered = {"connection": "close"} if version == "TTP/1.0" else {}
             while line := await self.line():
                 name, _, value = line.partition(":")
@@ -105,7 +105,7 @@ class Exchange:
         return self.response
 
     async def begin(self) -> None:
-        """Sees that there is HTTP: people take one port for another."""
+        """Checks by its first byte that the response is HTTP, because ports are easily confused."""
         match await self.reader.read(1):
             case b"":
                 raise Unreachable("it hung up")
@@ -116,7 +116,7 @@ class Exchange:
         raise Unreachable("it does not speak HTTP there; most servers do at port 7480", refused=True)
 
     async def line(self) -> str:
-        """Without its end."""
+        """Reads a line, and strips its line ending."""
         try:
             line = await self.reader.readuntil(b"\n")
         except asyncio.IncompleteReadError:
@@ -126,11 +126,11 @@ class Exchange:
         return line.rstrip(b"\r\n").decode("utf-8", "replace")
 
     async def body(self) -> bytes:
-        """All of it. The connection can be used again then."""
+        """Reads the whole body. After that the connection can be reused."""
         return b"".join([piece async for piece in self.pieces()])
 
     async def pieces(self) -> AsyncIterator[bytes]:
-        """The body as it comes."""
+        """Yields the body in pieces as they arrive."""
         headers = self.response.headers
         try:
             if headers.get("transfer-encoding", "").lower() == "chunked":
@@ -153,9 +153,9 @@ class Exchange:
 
     @property
     def is_open(self) -> bool:
-        """Whether another request can follow, as far as one knows."""
+        """Whether the connection seems usable for another request."""
         return not self.writer.is_closing() and not self.reader.at_eof() and self.response.headers.get("connection") != "close"
 
     def close(self) -> None:
-        """Drops unsent data, so that a request that was given up does not compete with its next attempt."""
+        """Closes the connection and drops unsent data, so that an abandoned request does not compete with its retry."""
         self.writer.transport.abort()

@@ -1,4 +1,4 @@
-"""The functions that do jobs: coroutines, and plain ones in threads."""
+"""Runs the functions of jobs: coroutines in the event loop, and blocking functions in threads."""
 
 import asyncio
 import contextlib
@@ -14,12 +14,12 @@ from typing import Any
 from . import current_job
 from .portal import Plain, Portal, plain
 
-# The system ignores this signal where nobody handles it, so that it may come late.
+# The system ignores this signal by default, so it does no harm if it arrives after its handler was removed.
 SIGNAL = getattr(signal, "SIGURG", None)
 
 
 def wants_job(function: Callable[..., object]) -> bool:
-    """Whether it has a second parameter that must be given."""
+    """Whether the function has a second required parameter."""
     try:
         parameters = inspect.signature(function).parameters.values()
     except (TypeError, ValueError):
@@ -29,7 +29,7 @@ def wants_job(function: Callable[..., object]) -> bool:
 
 
 class Asynchronous:
-    """A function whose result is awaited."""
+    """A job function whose result is awaited."""
 
     def __init__(self, function: Callable[..., Awaitable[object]]) -> None:
         self.function, self.wants_job = function, wants_job(function)
@@ -48,19 +48,19 @@ class CurrentJob(Plain[current_job.CurrentJob]):
 
     @property
     def attempt(self) -> int:
-        """Which attempt this is, from 1 on."""
+        """The number of this attempt, starting at 1."""
         return self._inner.attempt
 
     @property
     def is_lost(self) -> bool:
-        """Whether its time is over, or another worker has it: nobody wants the result any more."""
+        """Whether the job has exceeded its time limit, or another worker has it. In that case the result will be discarded."""
         return self._inner.is_lost
 
     progress = plain(current_job.CurrentJob.progress)
 
 
 class Threaded:
-    """A plain function. It runs in the thread that waits for the work, or, if several jobs are done at once, in threads of their own."""
+    """A blocking job function. It runs in the thread that called `work`, or in worker threads if the concurrency is above 1."""
 
     def __init__(self, function: Callable[..., object], portal: Portal, concurrency: int) -> None:
         self.function, self.portal, self.concurrency, self.wants_job = function, portal, concurrency, wants_job(function)
@@ -76,13 +76,13 @@ class Threaded:
             return await asyncio.shield(ended)
         except asyncio.CancelledError:
             call.interrupt()
-            # The thread is not free before. What the function raises then is expected.
+            # Wait until the thread is free again. Ignore the exception that the interruption causes.
             ended.add_done_callback(lambda _: ended.cancelled() or ended.exception())
             await asyncio.wait({ended})
             raise
 
     def serve(self, answer: Future[Any]) -> None:
-        """Calls the function for each job until there is an answer to the work."""
+        """Calls the function for each job until `answer`, the result of `work`, is complete."""
         if self.concurrency == 1:
             answer.add_done_callback(lambda _: self.calls.put(None))
             with self.interruptible():
@@ -95,14 +95,14 @@ class Threaded:
         return None
 
     def run(self) -> None:
-        """Calls it in this thread."""
+        """Runs the queued calls in this thread."""
         while call := self.calls.get():
             self.call = call
             call.run()
 
     @contextlib.contextmanager
     def interruptible(self) -> Iterator[None]:
-        """Lets the main thread hear of the end of a job's time while it waits for something."""
+        """Installs a signal handler, so that a job's time limit can interrupt the main thread during a blocking call."""
 
         def interrupt(*_: object) -> None:
             # The function may have ended meanwhile.
@@ -120,19 +120,19 @@ class Threaded:
 
 
 class Call:
-    """One call in one thread."""
+    """One call of the job function, in one thread."""
 
     def __init__(self, function: Callable[..., object], arguments: tuple[object, ...], ends_thread: bool) -> None:
-        """- ends_thread: whether `sys.exit` and the like are for the thread. Otherwise they are a failure of the job."""
+        """If `ends_thread` is true, exceptions such as SystemExit propagate in the thread. Otherwise they count as a failure of the job."""
         self.function, self.arguments, self.ends_thread = function, arguments, ends_thread
         self.ended: Future[object] = Future()
-        # The thread, while the function runs.
+        # The id of the thread, while the function runs.
         self.thread: int | None = None
         self.is_interrupted = False
         self.lock = threading.Lock()
 
     def run(self) -> None:
-        """Whatever the function raises is for the worker, but for what ends a program."""
+        """Calls the function, and passes its result or exception to the worker. Exceptions that end a program are raised again."""
         if not self.ended.set_running_or_notify_cancel():
             return
         try:
@@ -153,12 +153,12 @@ class Call:
             self.ended.set_result(result)
 
     def leave(self) -> None:
-        """The function has ended. An exception that comes so late is raised here: Python looks for it whenever a call returns."""
+        """Marks the function as ended. A late interruption is raised here, because Python checks for one whenever a call returns."""
         with self.lock:
             self.thread = None
 
     def interrupt(self) -> None:
-        """Raises TimeoutError in the function, as soon as that runs Python again. In the main thread it also ends most waits."""
+        """Raises TimeoutError in the function as soon as it runs Python code. In the main thread, this also ends most blocking calls."""
         self.ended.cancel()
         with self.lock:
             if self.thread is None:

@@ -1,4 +1,4 @@
-"""Signs of life from a process of its own, since a long call in C can stop all threads of this one, and a job its event loop."""
+"""Sends heartbeats from a separate process, because a long call in C can block all threads, and a job can block the event loop."""
 
 import asyncio
 import json
@@ -16,12 +16,12 @@ from typing import Any
 from .clock import now
 from .server import Contact
 
-# Seconds for which something is held before the process starts: short jobs do not need it.
+# Seconds for which a tuple or lock is held before the process starts. Short jobs do not need it.
 SOON = 1.0
-# How many sessions and leases the process keeps alive. All that it is told at its start fits into a pipe.
+# The maximum number of sessions and leases that the process keeps alive. Its initial messages must fit into a pipe's buffer.
 PLACES = 500
-# For each place: until when the cluster keeps the thing for sure, on the clock of `clock.now`, and the thing's id. In this order nobody
-# takes one thing's time for that of the next one in its place. Below 0: the cluster has forgotten it.
+# One slot of the shared table: the time (`clock.now`) until which the cluster certainly keeps a session or lease, and then its id. This
+# order prevents a reader from pairing an id with the time of the slot's previous user. A negative time means that it has expired.
 UNTIL = struct.Struct("=dQ")
 PROGRAM = """
 import json, sys
@@ -32,10 +32,10 @@ heartbeat_process.main()
 
 
 class Heartbeat:
-    """Keeps sessions and leases alive while this process lives and is not stopped (SIGSTOP)."""
+    """Keeps sessions and leases alive while this process is alive and not stopped (SIGSTOP)."""
 
     def __init__(self, settings: Mapping[str, Any]) -> None:
-        """- settings: which cluster it is, for the other process."""
+        """`settings` tells the heartbeat process which cluster to connect to."""
         self.settings = settings
         self.servers: Sequence[Contact] = []
         self.process = os.getpid()
@@ -47,25 +47,28 @@ class Heartbeat:
         self.timer: asyncio.TimerHandle | None = None
 
     def introduce(self, servers: Sequence[Contact]) -> None:
-        """Tells the process the cluster's servers. The one that the program named may be dead before the process first asks it."""
+        """Sends the cluster's servers to the process.
+
+        The server that the program named may be dead before the process first contacts it.
+        """
         self.servers = servers
         self.say({"servers": servers})
 
     def holds(self) -> None:
-        """Something is held from now on: starts the process in a second."""
+        """Records that one more tuple or lock is held, and starts the process after a second."""
         self.holding += 1
         if self.pipe is None and self.timer is None:
             self.timer = asyncio.get_running_loop().call_later(SOON, self.start)
 
     def lets_go(self) -> None:
-        """It is not held any more."""
+        """Records that a tuple or lock is no longer held."""
         self.holding -= 1
         if self.timer and not self.holding:
             self.timer.cancel()
             self.timer = None
 
     def keep(self, thing: object, what: Mapping[str, Any]) -> None:
-        """Keeps a session or a lease alive until `drop`. If there are too many, it depends on this process alone."""
+        """Keeps a session or a lease alive until `drop`. If all slots are in use, only the main process renews it."""
         if self.free:
             place = self.free.pop()
             self.kept[thing] = (place, what)
@@ -74,7 +77,7 @@ class Heartbeat:
             self.say({"place": place, **what})
 
     def limit(self, thing: object, seconds: float | None) -> None:
-        """Keeps it for so long at most, if this process cannot decide that any more. None: until `drop`."""
+        """Keeps it alive for at most `seconds`, in case this process hangs. With None, keeps it alive until `drop`."""
         if thing in self.kept and (seconds or "until" in self.kept[thing][1]):
             place, what = self.kept[thing]
             kept = {name: value for name, value in what.items() if name != "until"} | ({"until": now() + seconds} if seconds else {})
@@ -82,14 +85,14 @@ class Heartbeat:
             self.say({"place": place, **kept})
 
     def drop(self, thing: object) -> None:
-        """Keeps it no longer."""
+        """Stops keeping the session or lease alive."""
         if thing in self.kept:
             place, _ = self.kept.pop(thing)
             self.free.append(place)
             self.say({"place": place})
 
     def until(self, thing: object) -> float:
-        """Until when the cluster keeps it for sure, as far as the process knows. Below 0: the cluster has forgotten it."""
+        """Returns the time until which the cluster certainly keeps it, as far as the process knows. Negative if it has expired."""
         kept = self.kept.get(thing)
         if self.table is None or kept is None:
             return 0.0
@@ -98,9 +101,9 @@ class Heartbeat:
         return float(until) if id == what["id"] else 0.0
 
     def start(self) -> None:
-        """Starts the process, unless it is there or cannot be started here."""
+        """Starts the process, unless it is running or cannot be started on this system."""
         self.timer = None
-        # Where Python is a part of another program, `sys.executable` is that program.
+        # If Python is embedded in another program, `sys.executable` is that program.
         if self.pipe is not None or os.name != "posix" or getattr(sys, "frozen", False) or "py" not in Path(sys.executable or "").name:
             return
         there, here = os.pipe()
@@ -115,7 +118,7 @@ class Heartbeat:
                     stdout=subprocess.DEVNULL,
                     stderr=subprocess.DEVNULL,
                     pass_fds=[file.fileno()],
-                    # Ctrl-C is not for it.
+                    # Ctrl-C must not reach the process.
                     start_new_session=True,
                 )
             except OSError:
@@ -123,7 +126,7 @@ class Heartbeat:
                 return
             finally:
                 os.close(there)
-        # It parts from this process at once. Otherwise a program that waits for all its children would wait for it, too.
+        # The child forks and exits at once. Otherwise a program that waits for all its children would wait for it, too.
         threading.Thread(target=launched.wait, name="starling heartbeat", daemon=True).start()
         os.set_blocking(here, False)
         self.pipe = here
@@ -134,7 +137,7 @@ class Heartbeat:
             self.say({"place": place, **what})
 
     def say(self, words: object) -> None:
-        """Tells the process something, if it is there."""
+        """Sends a message to the process, if it is running."""
         if self.pipe is not None:
             try:
                 os.write(self.pipe, json.dumps(words).encode() + b"\n")
@@ -149,14 +152,14 @@ class Heartbeat:
                 self.start()
 
     def settle(self) -> None:
-        """Works in the running event loop from now on. In a forked process nothing is kept: the old one does that."""
+        """Adapts to the running event loop. After a fork the child keeps nothing alive, because the parent still does."""
         self.timer = None
         if self.process != os.getpid():
             self.close()
             self.process, self.kept, self.free, self.holding, self.table = os.getpid(), {}, list(range(PLACES)), 0, None
 
     def close(self) -> None:
-        """The process ends with its input."""
+        """Closes the process's input, which makes it exit."""
         if self.timer:
             self.timer.cancel()
         if self.pipe is not None:

@@ -1,4 +1,4 @@
-"""The process that `heartbeat` starts. It ends with its parent, and keeps nothing alive while that is stopped."""
+"""The process that `heartbeat` starts. It exits with its parent, and sends no heartbeats while the parent is stopped."""
 
 import asyncio
 import json
@@ -20,16 +20,16 @@ from .operations import KeepAlive
 from .server import Contact
 from .settings import Settings
 
-# Seconds until a parent that was stopped is looked at again.
+# Seconds between two checks of a stopped parent.
 STOPPED = 0.5
 
 
 def main() -> None:
-    """Reads from the standard input what to keep alive, one JSON object a line, until that ends."""
+    """Reads the sessions and leases to keep alive from standard input, one JSON object on each line, until the input ends."""
     if os.fork():
         os._exit(0)
     for ending in (signal.SIGINT, signal.SIGTERM, signal.SIGHUP):
-        # The parent decides: it may finish its jobs first.
+        # Exit only with the parent, which may finish its jobs first.
         signal.signal(ending, signal.SIG_IGN)
     with open(0, "rb", 0, closefd=False) as lines:
         told = json.loads(lines.readline())
@@ -38,7 +38,7 @@ def main() -> None:
 
 
 async def follow(parent: "Parent", table: mmap.mmap, settings: dict[str, Any], transport: Transport, seconds: float) -> None:
-    """Keeps alive what the parent names. - seconds: the time-out of sessions."""
+    """Keeps alive the sessions and leases that the parent names. `seconds` is the session timeout."""
     client = make_client(Settings.read(settings), transport, seconds)
     lines = asyncio.StreamReader()
     await asyncio.get_running_loop().connect_read_pipe(lambda: asyncio.StreamReaderProtocol(lines), sys.stdin)
@@ -58,7 +58,7 @@ async def follow(parent: "Parent", table: mmap.mmap, settings: dict[str, Any], t
 async def beat(
     client: Client, parent: "Parent", table: mmap.mmap, place: int, seconds: float, id: int, space: str = "", until: float = math.inf
 ) -> None:
-    """Keeps a session alive, or the lease of a tuple in a space, and notes how long that is sure. - until: when this ends."""
+    """Renews a session, or the lease of a tuple in `space`, until the time `until`. Writes each new expiry time into the table."""
     sure, pause, backoff = 0.0, seconds / 3, Backoff()
     while sure >= 0:
         await asyncio.sleep(pause)
@@ -81,21 +81,24 @@ async def beat(
 
 
 class Parent:
-    """The process that this one belongs to."""
+    """The process that started this one."""
 
     def __init__(self, pid: int) -> None:
         self.pid = pid
         self.began = self.look()[1:]
 
     def is_stopped(self) -> bool:
-        """Whether it is stopped, by SIGSTOP or a debugger. Ends this process if it is dead, for others may have its end of the pipe."""
+        """Whether SIGSTOP or a debugger has stopped the parent.
+
+        Exits if the parent is dead, because its children may keep the pipe open.
+        """
         state, *began = self.look()
         if state in ("", "Z", "X") or began != self.began:
             os._exit(0)
         return state in ("T", "t")
 
     def look(self) -> list[str]:
-        """Its state and when it began; empty strings if there is no such process."""
+        """Returns the parent's state and start time, or empty strings if it no longer exists."""
         if sys.platform == "linux":
             try:
                 fields = Path(f"/proc/{self.pid}/stat").read_text(encoding="utf-8", errors="replace").rpartition(")")[2].split()

@@ -1,4 +1,4 @@
-"""Tuples that are taken, and not yet gone for good."""
+"""Tuples that are taken, but not yet acknowledged."""
 
 import os
 from collections.abc import Awaitable, Callable, Coroutine, Generator
@@ -16,24 +16,26 @@ Result = TypeVar("Result")
 
 
 class Held(Generic[Fields]):
-    """A taken tuple, hidden from others. It returns to its place if it is released, if nothing refers to this any longer (an exception may
-    come just when the tuple does), and if this program dies.
+    """A taken tuple that is hidden from other clients.
 
-    As a block it is the tuple, which is gone at the block's end, and back in its place if the block raises.
+    The tuple returns to its space if it is released, if this program dies, or if this object is garbage-collected (an exception may arrive
+    together with the tuple).
+
+    As a context manager, it yields the tuple's fields. It acknowledges the tuple when the block ends, and releases it if the block raises.
     """
 
     is_over = True
 
     def __init__(self, sessions: Sessions, session: Session, space: str, found: Found, fields: Fields) -> None:
-        """- fields: what was found, in the types that were asked for."""
+        """`fields` are the tuple's fields, converted to the types of the template."""
         self.sessions, self.session, self.space, self.found = sessions, session, space, found
         self.id: int = found.id
         self.fields: Fields = fields
         self.process = os.getpid()
         self.is_over = False
-        # What else is there only while it is held.
+        # Steps that remove the other tuples which exist only while this one is held.
         self.traces: list[Step] = []
-        # Until the next tuple has it.
+        # False once the session has been passed on to the next held tuple.
         self.has_session = True
         sessions.heartbeat.holds()
 
@@ -42,35 +44,35 @@ class Held(Generic[Fields]):
             self.sessions.abandon(self.session, *self.traces)
 
     async def acknowledge(self) -> None:
-        """The tuple is gone for good. Raises `session-expired` if it has returned already."""
+        """Removes the tuple permanently. Raises `session-expired` if it has already returned to its space."""
         await self.end(self.session.acknowledge)
 
     async def release(self) -> None:
-        """The tuple is back in its place."""
+        """Puts the tuple back in its place in the space."""
         if self.process == os.getpid():
             await self.end(self.session.release)
 
     async def finish(self, *steps: Step) -> None:
-        """The tuple is gone for good, and its results are there: `finish(write("results", "cat.png", 42))`. Both are done as one.
+        """Atomically removes the tuple and runs the steps, as in `finish(write("results", "cat.png", 42))`.
 
-        Raises `session-expired` if the tuple has returned already. If a step cannot be done (`statement-failed`) or is refused, nothing is
-        written, and the tuple is back, as the youngest.
+        Raises `session-expired` if the tuple has already returned to its space. If a step fails (`statement-failed`) or is refused, nothing
+        is written, and the tuple returns as the newest in its space.
         """
         await self.end(lambda: self._finish([transaction(*steps)]))
 
     async def finish_unless_done(self, *steps: Step) -> bool:
-        """The same for steps that fail if somebody has done the work before. Then the tuple is gone, too, and the result is False."""
+        """Like `finish`, for steps that fail if the work was already done. In that case it still removes the tuple, and returns False."""
         return await self.end(lambda: self._finish([transaction(*steps)], may_fail=True)) is not None
 
     async def _finish(self, alternatives: list[Alternative], may_fail: bool = False) -> Done | None:
-        """- may_fail: None if a step fails; the tuple is not needed any more then."""
+        """With `may_fail`, a failed step makes this return None, and the tuple is removed anyway."""
         taken = self.session.let_go()
         try:
             return await self.session.do(Transaction(alternatives, 0.0))
         except StarlingError as error:
             if may_fail and error.code == "statement-failed":
                 return None
-            # An acknowledgement stands, whatever becomes of the command that brings it; but perhaps that did not get so far.
+            # An acknowledgement counts even if the command that carries it fails. But the command may have been refused before that.
             if error.is_final:
                 self.session.keep_on(taken)
                 await self.write_back(error)
@@ -78,11 +80,11 @@ class Held(Generic[Fields]):
             raise
 
     async def write_back(self, _: StarlingError) -> None:
-        """The tuple is gone, and its results were refused."""
+        """Writes the tuple again, because it was acknowledged although its results were refused."""
         await self.sessions.do(Write(self.space, tuple_json(self.found.fields), None))
 
     async def end(self, how: Callable[[], Awaitable[Result]]) -> Result | None:
-        """Once, and to its end, also if that is not waited for. After an error that leaves it open the session ends, too."""
+        """Runs `how` at most once, and to completion even if the caller is cancelled. If its outcome is unknown, ends the session, too."""
         if self.is_over:
             return None
         if self.process != os.getpid():
@@ -118,7 +120,7 @@ class Held(Generic[Fields]):
 
 
 class Taking(Generic[Fields]):
-    """A take that is to be done: `async with` holds the tuple for a block, `await` until one says more."""
+    """A take that has not started yet. `async with` holds the tuple during a block; `await` returns a `Held`, or None."""
 
     def __init__(self, take: Callable[[], Coroutine[Any, Any, Held[Fields] | None]], what: str) -> None:
         self.take, self.what = take, what

@@ -13,7 +13,7 @@ from .sessions import Sessions
 from .steps import Alternative, Step, id_of, take_if_any, transaction, write
 from .templates import ANY, template_json
 
-# Seconds until a job that failed comes again for the first time, and at the most; each pause is twice as long as the one before.
+# Seconds before the first retry of a failed job, and the maximum. The delay doubles with each failure.
 PAUSE = 1.0
 LONGEST_PAUSE = 300.0
 
@@ -22,10 +22,10 @@ Receive: TypeAlias = Callable[[Session, Done], "Awaitable[HeldJob | None]"]
 
 
 class HeldJob(Held[tuple[Any, ...]]):
-    """A job, hidden from others. Whatever ends it also removes what is said of it as a running one."""
+    """A taken job that is hidden from other workers. Every way of ending it also removes its record in "NAME running"."""
 
     def __init__(self, sessions: Sessions, session: Session, spaces: Spaces, found: Found, has_died: bool) -> None:
-        """- has_died: whether its last worker has died with it."""
+        """`has_died` says whether the job's previous worker died while it held the job."""
         super().__init__(sessions, session, spaces.jobs, found, found.fields)
         self.spaces, self.job, self.has_died = spaces, Job.read(found.fields), has_died
         self.traces = [take_if_any(spaces.running, self.id, ANY, ANY, ANY)]
@@ -40,7 +40,7 @@ class HeldJob(Held[tuple[Any, ...]]):
         return await super().finish_unless_done(*steps, *self.job.ended(self.spaces, self.id))
 
     async def release(self) -> None:
-        """Its worker has not died: others do not count this as an attempt."""
+        """Puts the job back. This does not count as a failed attempt."""
         if self.process == os.getpid():
             await self.end(self._release)
 
@@ -49,21 +49,24 @@ class HeldJob(Held[tuple[Any, ...]]):
         await self.session.release(delay)
 
     async def store(self, result: object, keep: float | None) -> bool:
-        """Ends it with its result. Returns whether it had none before."""
+        """Ends the job, and stores its result. Returns False if it already had a result."""
         steps = self.job.done(self.spaces, self.id, result, keep)
         return bool(await self.end(lambda: self._store(steps)))
 
     async def _store(self, steps: list[Step]) -> bool:
         if await self._finish([transaction(*steps)], may_fail=True):
             return True
-        # Somebody else was faster: only what is said of it is left.
+        # Another worker stored a result first, so only remove the job's records.
         await self.sessions.do(Transaction([transaction(*self.job.ended(self.spaces, self.id))], 0.0))
         return False
 
     async def store_and_take(
         self, result: object, keep: float | None, alternatives: list[Alternative], receive: Receive
     ) -> "tuple[bool, HeldJob | None]":
-        """The same, and takes the next job by the same request, if there is one. - receive: the session is the next job's then."""
+        """Like `store`, but also takes the next job, if there is one, in the same request.
+
+        `receive` takes over the session for that job.
+        """
         steps = self.job.done(self.spaces, self.id, result, keep)
         both = [transaction(*each["steps"], *steps, guard=each["guard"]) for each in alternatives]
 
@@ -74,7 +77,7 @@ class HeldJob(Held[tuple[Any, ...]]):
             except StarlingError as error:
                 if not error.is_final:
                     raise
-                # It has a result already, or the next job is so large that there is no room for both.
+                # The job already has a result, or the next job is too large for the same transaction.
                 self.session.keep_on(taken)
                 return await self._store(steps), None
             assert done, "the last alternative has no guard"
@@ -84,7 +87,10 @@ class HeldJob(Held[tuple[Any, ...]]):
         return await self.end(store) or (False, None)
 
     async def count_death(self, attempts: int) -> bool:
-        """The death of its last worker is a failed attempt, too. Returns whether it was the last one: then the job is given up."""
+        """Counts the death of the previous worker as a failed attempt.
+
+        Returns True if it was the last attempt, so that the job has failed.
+        """
         error = "its worker died"
         if await self._count(error) < attempts:
             return False
@@ -92,7 +98,7 @@ class HeldJob(Held[tuple[Any, ...]]):
         return True
 
     async def fail(self, error: str, attempts: int) -> float | None:
-        """Lets it come again later, or gives it up after so many attempts. Returns in how many seconds it comes again."""
+        """Counts a failed attempt. Returns the seconds until the retry, or None if the job has used all its attempts."""
         return await self.end(lambda: self._fail(error, attempts))
 
     async def _fail(self, error: str, attempts: int) -> float | None:
@@ -105,7 +111,7 @@ class HeldJob(Held[tuple[Any, ...]]):
         return pause
 
     async def _count(self, error: str) -> int:
-        """Writes down that an attempt has failed. Returns how many have."""
+        """Records a failed attempt. Returns the number of failed attempts."""
         id = str(self.id)
         await self.sessions.do(Transaction([transaction(write(self.spaces.errors, id, error, lease=ERRORS))], 0.0))
         return await self.sessions.cluster.ask(Count(self.spaces.errors, template_json([id, str])))
@@ -118,7 +124,10 @@ class HeldJob(Held[tuple[Any, ...]]):
             await self._finish([transaction(*self.job.failed(self.spaces, self.id, error))])
 
     async def write_back(self, error: StarlingError) -> None:
-        """Its result was refused. It is given up, for it would be refused again; or if that is refused, too, it comes again much later."""
+        """Marks the job as failed, because its result was refused and would be refused again.
+
+        If that is refused too, retries it much later.
+        """
         again = self.job._replace(options={"id": str(self.id), **self.job.options})
         later = [write(self.spaces.jobs, *again.fields, delay=LONGEST_PAUSE)]
         if (key := self.job.option("unique", str)) is not None:

@@ -1,14 +1,14 @@
-"""Jobs as tuples: docs/programming/recipes.md, "Work queue".
+"""The tuples that represent jobs. See docs/programming/recipes.md, "Work queue".
 
-("job", what)                       in the space "NAME jobs", the oldest first
-("job", what, priority, options)    a job with options
-(job's id, result)                  in the space "NAME results", one for each job
-(job's id, error)                   in the space "NAME errors", one for each attempt that failed
-(job's id, what, error)             in the space "NAME failed", for a job that was given up
-(job's id, worker, what, progress)  in the space "NAME running", while somebody works on it
-("unique", key, job's id)           in the space "NAME control", while a job with this key waits or is worked on
-("options", job's id, priority, options, key)
-                                    in the space "NAME control", for a job with options that was given up. The key may be None
+    ("job", what)                       in "NAME jobs", the oldest first
+    ("job", what, priority, options)    in "NAME jobs", for a job with options
+    (job's id, result)                  in "NAME results", one for each job
+    (job's id, error)                   in "NAME errors", one for each failed attempt
+    (job's id, what, error)             in "NAME failed", for a job that has used all its attempts
+    (job's id, worker, what, progress)  in "NAME running", while a worker holds the job
+    ("unique", key, job's id)           in "NAME control", while a job with this key is waiting or running
+    ("options", job's id, priority, options, key)
+                                        in "NAME control", for a failed job with options. The key may be None
 """
 
 import json
@@ -21,12 +21,12 @@ from .steps import Alternative, Step, absent, bind, bound, id_of, take, take_if_
 from .templates import ANY
 
 PRIORITIES = ("high", "normal", "low")
-# Seconds for which results, attempts that failed, jobs that were given up, and what is said of running jobs are kept.
+# Seconds for which results, failed attempts, failed jobs and the records of running jobs are kept.
 RESULTS = 7 * 86_400.0
 ERRORS = 86_400.0
 FAILED = 90 * 86_400.0
 RUNNING = 7 * 86_400.0
-# Bytes of what a transaction writes, less than enough for all but the texts themselves.
+# The bytes that one transaction can use for texts. The rest of its 1 MiB is left for the other fields.
 LARGEST = (1 << 20) - 512
 
 
@@ -46,7 +46,7 @@ class Spaces(NamedTuple):
 
 
 class Job(NamedTuple):
-    """What is to be done, and how."""
+    """A job's text, priority and options."""
 
     what: str
     priority: str = "normal"
@@ -54,7 +54,7 @@ class Job(NamedTuple):
 
     @classmethod
     def read(cls, fields: Sequence[Any]) -> "Job":
-        """Of a tuple in "NAME jobs"."""
+        """Decodes a tuple of "NAME jobs"."""
         return cls(*fields[1:])
 
     @classmethod
@@ -68,7 +68,7 @@ class Job(NamedTuple):
         unique: str | None = None,
         then: Sequence[str] | str = (),
     ) -> "Job":
-        """Raises TypeError or ValueError for what is not right."""
+        """Creates a job. Raises TypeError or ValueError for invalid arguments."""
         if not isinstance(what, str):
             raise TypeError(f"a job is a string, such as JSON, and not {what!r}")
         if priority not in PRIORITIES:
@@ -82,11 +82,11 @@ class Job(NamedTuple):
 
     @property
     def fields(self) -> tuple[Any, ...]:
-        """Old workers know only plain jobs."""
+        """The job's tuple. A job without options uses the short form, which is the only one that old workers know."""
         return ("job", self.what, self.priority, dict(self.options)) if self.options or self.priority != "normal" else ("job", self.what)
 
     def option(self, name: str, type: type) -> Any:
-        """None for what is not there, or is not of its type: programs in other languages write options, too."""
+        """Returns an option, or None if it is missing or has another type. Clients in other languages write options, too."""
         value = self.options.get(name)
         return value if isinstance(value, type) and not isinstance(value, bool) else None
 
@@ -101,21 +101,21 @@ class Job(NamedTuple):
         return found
 
     def ended(self, spaces: Spaces, id: int) -> list[Step]:
-        """The steps that remove what is said of a job."""
+        """Returns the steps that remove the job's running record and its unique key."""
         steps = [take_if_any(spaces.running, id, ANY, ANY, ANY)]
         if (key := self.option("unique", str)) is not None:
             steps.append(take_if_any(spaces.control, "unique", key, id))
         return steps
 
     def failed(self, spaces: Spaces, id: int, error: str) -> list[Step]:
-        """The steps that give it up."""
+        """Returns the steps that move the job to "NAME failed"."""
         steps = self.ended(spaces, id)
         # A large job leaves less room for the error.
         room = LARGEST - len(self.what.encode())
         if len(self.fields) > 2:
             options = write(spaces.control, "options", id, self.priority, dict(self.options), self.option("unique", str), lease=FAILED)
             size = len(json.dumps(options["write"]["tuple"]))
-            # The largest jobs lose their options. Otherwise they could not be given up.
+            # The largest jobs lose their options. Otherwise the transaction would be too large.
             if size <= room:
                 room -= size
                 steps.append(options)
@@ -123,9 +123,9 @@ class Job(NamedTuple):
         return [write(spaces.failed, str(id), self.what, told, lease=FAILED), *steps]
 
     def done(self, spaces: Spaces, id: int, result: object, keep: float | None) -> list[Step]:
-        """The steps that write its result, unless there is one, and begin the next job of a chain.
+        """Returns the steps that write the job's result, unless it has one, and add the next job of a chain.
 
-        Raises TypeError for what is no result, and `tuple-too-large`.
+        Raises TypeError if the result is not a string, and `tuple-too-large` if it is too large.
         """
         if not isinstance(result, str):
             raise TypeError(f"a job's result is a string, and not {result!r}")
@@ -142,7 +142,7 @@ class Job(NamedTuple):
 
 
 def retried(spaces: Spaces, id: int) -> list[Alternative]:
-    """The transaction that adds a job again which was given up. A step fails if another job has the unique key."""
+    """Returns the transaction that adds a failed job again. A step fails if another job has the same unique key."""
     failed = take(spaces.failed, str(id), bind("what", str), str)
     job = write(spaces.jobs, "job", bound("what"), bound("priority"), bound("options"))
     key = [absent(spaces.control, "unique", bound("key"), int), write(spaces.control, "unique", bound("key"), id_of(2))]
@@ -153,24 +153,24 @@ def retried(spaces: Spaces, id: int) -> list[Alternative]:
     return [
         transaction(failed, job, guard=options(None)),
         transaction(failed, job, *key, guard=options(bind("key", str))),
-        # The job has no options, or a worker of an earlier release gave it up.
+        # The job has no options, or it failed at a worker of an earlier release.
         transaction(write(spaces.jobs, "job", bound("what")), guard=failed),
     ]
 
 
 def check_attempts(attempts: int | None) -> None:
-    """Raises ValueError for what is no number of attempts."""
+    """Raises ValueError unless `attempts` is None or a positive integer."""
     if attempts is not None and (not isinstance(attempts, int) or attempts < 1):
         raise ValueError(f"attempts is a whole number from 1 on, and not {attempts!r}")
 
 
 def check_seconds(name: str, seconds: float | None) -> None:
-    """Raises ValueError for what is no time."""
+    """Raises ValueError unless `seconds` is None or a positive, finite number."""
     if seconds is not None and not 0 < seconds < math.inf:
         raise ValueError(f"{name} is a number of seconds above 0, and not {seconds!r}")
 
 
 def text(error: BaseException | str) -> str:
-    """An error as a field of a tuple, for whoever looks after jobs that failed. Python has strings that cannot be written."""
+    """Formats an error for the record of a failed attempt. Replaces lone surrogates, which UTF-8 cannot encode."""
     told = error if isinstance(error, str) else f"{type(error).__name__}: {error}"
     return told[:1000].encode(errors="replace").decode()

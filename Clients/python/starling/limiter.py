@@ -1,7 +1,7 @@
-"""At most so many calls in so many seconds, over all machines.
+"""A rate limiter that all machines share. Its tuples are in the space "limits".
 
-("limit", name, calls, seconds)   in the space "limits"
-("permit", name, calls, seconds)  there, too: one for each call, which is hidden for so long when it is used
+    ("limit", name, calls, seconds)     marks that the permits were created
+    ("permit", name, calls, seconds)    one for each call; it is hidden for `seconds` after each use
 """
 
 from .operations import Transaction
@@ -9,12 +9,12 @@ from .sessions import Sessions
 from .steps import read, take, transaction, write
 
 SPACE = "limits"
-# As many permits as one transaction writes.
+# The maximum number of permits that one transaction can write.
 MOST = 900
 
 
 class Limiter:
-    """Whoever waits longest is first."""
+    """A rate limiter that all machines share. It serves waiting callers in order."""
 
     def __init__(self, sessions: Sessions, name: str, calls: int, seconds: float) -> None:
         if not isinstance(calls, int) or not 1 <= calls <= MOST:
@@ -25,7 +25,7 @@ class Limiter:
         self._is_there = False
 
     async def wait(self, timeout: float | None = None) -> bool:
-        """Returns when the next call is allowed. False: it is not in time."""
+        """Waits until the next call is allowed. Returns False if the timeout ends first."""
         _, calls, seconds = self._rule
         if not self._is_there:
             permits = [write(SPACE, "permit", *self._rule) for _ in range(calls)]

@@ -1,4 +1,4 @@
-"""Tells a server that takes its time from one that is dead."""
+"""Distinguishes a slow server from a dead one."""
 
 import asyncio
 import time
@@ -9,10 +9,10 @@ from . import traffic
 from .errors import StarlingError, Unreachable
 
 Result = TypeVar("Result")
-# Seconds that a request waits before the server is asked whether it lives, and for how long it may be silent while requests wait.
+# Seconds that a request waits before the client probes the server, and seconds that the server may be silent while requests wait.
 SILENCE = 0.4
 QUIET = 1.0
-# Seconds for that answer. They double each time that there is none, for the server may only be busy.
+# The timeout of a probe, in seconds. It doubles after each unanswered probe, because the server may only be busy.
 ANSWERING = 0.8
 LONGEST_ANSWERING = 6.4
 # The limit for a server whose answers are slow but arrive. Clients must still leave it within 5 seconds of its death.
@@ -20,9 +20,9 @@ SLOW_ANSWERING = 2.5
 
 
 class Liveness:
-    """Of one server.
+    """Tracks whether one server is alive.
 
-    - prove: asks it for a sign of life.
+    - prove: probes the server.
     - descriptors: returns the connections on which requests wait.
     - disconnect: closes the connections that a silent server would leave unusable.
     """
@@ -37,18 +37,21 @@ class Liveness:
         self.heard = 0.0
         self.answering = ANSWERING
         self.is_silent = False
-        # What waits for the server, and since when.
+        # The waiting requests, each with its start time.
         self.waiting: dict[asyncio.Timeout, float] = {}
         self.watching: asyncio.Task[None] | None = None
         self.checking: asyncio.Task[None] | None = None
 
     def hears(self) -> None:
-        """The server has said something."""
+        """Records that the server has sent something."""
         self.heard = time.monotonic()
         self.is_silent = False
 
     def answered(self) -> None:
-        """The server has answered a request. A sign of life is not enough to reset its time: a link is quick while it is empty."""
+        """Records a response to a request, and resets the probe timeout.
+
+        A probe's response does not reset it: an idle link is always fast.
+        """
         self.hears()
         self.answering = ANSWERING
 
@@ -59,14 +62,17 @@ class Liveness:
         return self.is_silent
 
     async def check(self) -> None:
-        """Asks a silent server for a sign of life, at most once a second."""
+        """Probes a silent server, at most once a second."""
         if await self.responds(LONGEST_ANSWERING):
             self.hears()
         else:
             await asyncio.sleep(QUIET)
 
     async def responds(self, seconds: float) -> bool:
-        """Whether the server gives a sign of life in time. A refusal is one, and requests must get there to learn its reason."""
+        """Whether the server answers a probe in time.
+
+        A refusal counts as an answer, because requests must reach the server to learn why.
+        """
         try:
             async with asyncio.timeout(seconds):
                 await self.prove()
@@ -79,7 +85,7 @@ class Liveness:
         return True
 
     async def during(self, work: Awaitable[Result], seconds: float | None = None, reached: bool = True) -> Result:
-        """Waits for as long as the server lives, and at most so many seconds. Raises `Unreachable` when it is silent.
+        """Awaits `work` while the server is alive, for at most `seconds`. Raises `Unreachable` if the server falls silent.
 
         - reached: whether the work sends a request.
         """
@@ -87,7 +93,7 @@ class Liveness:
         try:
             async with limit:
                 self.waiting[limit] = time.monotonic()
-                # One question for all who wait.
+                # All waiting requests share one probe.
                 if self.watching is None or self.watching.done():
                     self.watching = asyncio.create_task(self.watch())
                 return await work
@@ -99,7 +105,7 @@ class Liveness:
             self.waiting.pop(limit, None)
 
     async def watch(self) -> None:
-        """Ends what waits when the server is silent."""
+        """Fails the waiting requests when the server falls silent."""
         while self.waiting:
             pause = max(self.heard + QUIET, min(self.waiting.values()) + SILENCE) - time.monotonic()
             if pause > 0:
@@ -116,7 +122,7 @@ class Liveness:
                 self.disconnect()
 
     async def is_alive(self) -> bool:
-        """Asks for a sign of life. On a full link the question may be stuck behind large requests, so their progress also counts."""
+        """Probes the server. On a saturated link the probe may be queued after large requests, so their progress also counts."""
         began, before = time.monotonic(), traffic.measure(self.descriptors())
         if not await self.responds(self.answering):
             after = traffic.measure(self.descriptors())
@@ -126,7 +132,7 @@ class Liveness:
         return True
 
     def restart(self) -> None:
-        """Works in another event loop from now on."""
+        """Forgets the tasks of the previous event loop."""
         self.waiting.clear()
         self.watching = self.checking = None
 

@@ -1,6 +1,6 @@
-"""A lock with fencing tokens: docs/programming/recipes.md.
+"""A lock with fencing tokens. See docs/programming/recipes.md.
 
-("lock", name, holder)   in the space "locks", with a lease: whoever wrote it has the lock
+The holder writes ("lock", name, holder) to the space "locks", with a lease.
 """
 
 import asyncio
@@ -19,12 +19,12 @@ from .space import Space
 
 
 class Lock:
-    """One holder at a time, who renews the lease until it lets go or dies.
+    """A distributed lock. Its holder renews the lease until it releases the lock or dies.
 
         async with client.lock("db") as token: ...
 
-    Show the token to whatever the lock protects, and let that refuse lower ones than it has seen: an old holder may wake up late. If the
-    lock was lost meanwhile, the end of the block raises `lock-lost`.
+    Pass the fencing token to the resource that the lock protects. The resource should refuse any token below the highest that it has seen,
+    because a former holder may wake up late. If the lock was lost during the block, the end of the block raises `lock-lost`.
     """
 
     def __init__(self, space: Space, sessions: Sessions, name: str, holder: str, lease: float) -> None:
@@ -33,7 +33,7 @@ class Lock:
         self.space, self.sessions, self.name, self.lease = space, sessions, name, lease
         self.holder = holder or f"{socket.gethostname()} {os.getpid()}"
         self.token: int | None = None
-        # Whoever else uses this object waits for its turn.
+        # Tasks and threads that share this object take turns.
         self._turn = asyncio.Lock()
         self._owner: object = None
         self._process = 0
@@ -42,17 +42,17 @@ class Lock:
 
     @property
     def is_held(self) -> bool:
-        """Whether it is still ours for sure. Look before each step that needs it."""
+        """Whether this object certainly still holds the lock. Check it before each step that needs the lock."""
         beat = self.sessions.heartbeat.until(self)
         # A forked process does not have the lock that its parent took.
         return self.token is not None and self._process == os.getpid() and beat >= 0 and now() < max(self._sure_until, beat)
 
     async def acquire(self, timeout: float | None = None) -> int | None:
-        """Waits for the lock. Returns the fencing token, which is higher than each before; None if it was not free in time."""
+        """Waits for the lock. Returns the fencing token, which is higher than all earlier ones, or None if the timeout ends first."""
         return await self.acquire_for(asyncio.current_task(), timeout)
 
     async def acquire_for(self, owner: object, timeout: float | None) -> int | None:
-        """- owner: the task or thread that will have it. It would wait for itself if it had it already."""
+        """Like `acquire`, for the task or thread `owner`. Raises RuntimeError if the owner already holds the lock, which would deadlock."""
         if self.token is not None and self._owner == owner:
             raise RuntimeError(f"the lock '{self.name}' is held already, by this very object")
         deadline = math.inf if timeout is None else time.monotonic() + timeout
@@ -70,14 +70,14 @@ class Lock:
                 self._turn.release()
 
     async def _wait(self, deadline: float) -> bool:
-        """Tries whenever the lock may be free. False: it was not in time."""
+        """Tries to take the lock whenever it may be free. Returns False if the deadline passes first."""
         template = ("lock", self.name, str)
         position = None
         while not await self._try(template):
             if time.monotonic() >= deadline:
                 return False
             if position is None:
-                # It is tried once more behind this, so that nobody's going can be missed.
+                # Try again after reading the position, so that no release is missed.
                 position = await self.space.position(*template)
                 continue
             try:
@@ -92,7 +92,7 @@ class Lock:
         return True
 
     async def _try(self, template: tuple[object, ...]) -> bool:
-        """Takes the lock if nobody has it."""
+        """Takes the lock if it is free."""
         began = now()
         writing = self.sessions.go_on(self.space.write("lock", self.name, self.holder, lease=self.lease, if_absent=template))
         try:
@@ -103,7 +103,7 @@ class Lock:
         if token is None:
             return False
         if now() >= began + self.lease:
-            # The answer came so late that somebody else may have the lock.
+            # The reply came so late that the lease may have expired, and another client may hold the lock.
             await self.sessions.surely(self.space.remove(token))
             return False
         self.token, self._sure_until, self._process = token, began + self.lease, os.getpid()
@@ -113,12 +113,12 @@ class Lock:
         return True
 
     async def _undo(self, writing: "asyncio.Task[int | None]") -> None:
-        """Nobody waits for the lock any more."""
+        """Releases a lock that was acquired after the caller was cancelled."""
         if (token := await writing) is not None:
             await self.space.remove(token)
 
     async def release(self) -> None:
-        """Lets go. Raises `lock-lost` if somebody else may have had it meanwhile. Nothing happens if it is not held."""
+        """Releases the lock, if it is held. Raises `lock-lost` if another client may have held it in the meantime."""
         token, self.token, self._owner = self.token, None, None
         if token is None or self._process != os.getpid():
             return
@@ -137,7 +137,7 @@ class Lock:
             raise StarlingError("lock-lost", f"the lock '{self.name}' was lost before it was released: somebody else may have had it")
 
     async def _remove_later(self, token: int, problem: StarlingError) -> None:
-        """The cluster was away. Tries until the lease is over, which may be long."""
+        """Retries a release that failed because the cluster was unavailable. Continues until the lease ends, which may take long."""
         backoff = Backoff()
         while not problem.is_final and not self.sessions.is_closed and now() < self._sure_until:
             await asyncio.sleep(backoff.after(problem))
@@ -148,19 +148,19 @@ class Lock:
                 problem = error
 
     async def release_for(self, owner: object) -> None:
-        """Lets go, unless another task or thread has it."""
+        """Releases the lock, unless another task or thread holds it."""
         if self._owner == owner:
             await self.release()
 
     async def _renew(self, token: int) -> None:
-        """Until it is let go or lost."""
+        """Renews the lease until the lock is released or lost."""
         pause, backoff = self.lease / 3, Backoff()
         while True:
             await asyncio.sleep(pause)
             began = now()
             try:
                 if not await self.sessions.do(Renew(self.space.name, token, self.lease, self.lease / 6)):
-                    # What the heartbeat said before does not count any more.
+                    # The expiry time that the heartbeat process recorded is no longer valid.
                     self.sessions.heartbeat.drop(self)
                     self._sure_until = 0.0
                     return
@@ -173,7 +173,7 @@ class Lock:
         return await self.enter(asyncio.current_task())
 
     async def enter(self, owner: object) -> int:
-        """Begins a block."""
+        """Acquires the lock at the start of a `with` block."""
         token = await self.acquire_for(owner, None)
         if token is None:
             raise NoMatch(f"the lock '{self.name}' was not free in time")
@@ -183,6 +183,6 @@ class Lock:
         try:
             await self.release()
         except StarlingError:
-            # What the block raised says more.
+            # An exception from the block is more informative than this one.
             if kind is None:
                 raise

@@ -1,4 +1,4 @@
-"""A host name, which may stand for several machines."""
+"""A host name that may resolve to several machines."""
 
 import asyncio
 import ipaddress
@@ -11,7 +11,7 @@ from collections.abc import Callable
 from .errors import Unreachable
 from .server import Server
 
-# Seconds until the next address is tried beside one that does not connect (RFC 8305, section 5).
+# Seconds until the next address is tried in parallel with one that has not connected yet (RFC 8305, section 5).
 HEAD_START = 0.25
 # Seconds between lookups while requests fail, and while they succeed.
 AFTER_FAILURE = 1.0
@@ -23,7 +23,11 @@ LOOKUP = 0.25
 
 
 def server_at(host: str, label: str, make: Callable[[str], Server]) -> "Server | Name":
-    """The server for an IP address, or a `Name`. - label: the address for messages. - make: returns the server at an IP address."""
+    """Returns the server for an IP address, or a `Name` for a host name.
+
+    - label: the address to show in messages.
+    - make: returns the server at an IP address.
+    """
     try:
         ipaddress.ip_address(host)
     except ValueError:
@@ -56,18 +60,18 @@ class Name:
         return False
 
     async def choose(self) -> Server:
-        """The machine for the next request. Raises `Unreachable` if none connects."""
+        """Returns the machine for the next request. Raises `Unreachable` if none connects."""
         if self.current and time.monotonic() - self.looked < STALE:
             self.refresh(REFRESH)
             return self.current
         if self.choosing is None or self.choosing.done():
             self.choosing = asyncio.create_task(self.find())
-            # All requests may have ended before it fails.
+            # Retrieve the exception, because all requests may have ended before the task fails.
             self.choosing.add_done_callback(lambda done: done.cancelled() or done.exception())
         return await asyncio.shield(self.choosing)
 
     def leave(self, machine: Server) -> None:
-        """The machine has failed, so later requests prefer the others."""
+        """Records that the machine has failed, so that later requests prefer the others."""
         if machine is self.current:
             self.left[machine], self.current = time.monotonic(), None
 
@@ -77,7 +81,7 @@ class Name:
             self.lookup = asyncio.create_task(self.look_up())
 
     async def look_up(self) -> None:
-        """Keeps the known addresses if the lookup fails."""
+        """Resolves the name. Keeps the known addresses if the lookup fails."""
         try:
             found = await asyncio.get_running_loop().getaddrinfo(self.host, None, type=socket.SOCK_STREAM)
         except (OSError, UnicodeError) as error:
@@ -115,7 +119,7 @@ class Name:
         return winner
 
     async def race(self, order: list[Server]) -> Server:
-        """The first machine that connects. No request is sent during the race, so none is sent twice."""
+        """Returns the first machine that connects. No request is sent during the race, so none is sent twice."""
         running: dict[asyncio.Task[None], Server] = {}
         problems: list[Unreachable] = []
         try:
@@ -136,17 +140,17 @@ class Name:
             for task in running:
                 if not task.cancel() and not task.cancelled():
                     task.exception()
-        # A wrong certificate explains more than an address at which nobody listens.
+        # A wrong certificate is more informative than a refused connection.
         raise max(problems, key=lambda problem: problem.refused)
 
     def restart(self) -> None:
-        """Works in another event loop from now on."""
+        """Forgets the tasks and connections of the previous event loop."""
         self.lookup = self.choosing = None
         for machine in self.machines.values():
             machine.restart()
 
     async def close(self) -> None:
-        """Ends all connections."""
+        """Closes all connections."""
         for task in (self.lookup, self.choosing):
             if task:
                 task.cancel()

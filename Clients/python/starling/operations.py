@@ -1,4 +1,4 @@
-"""What a client asks of the cluster. Tuples and templates are in their JSON form: `templates` makes it."""
+"""The operations that a client sends to the cluster. Tuples and templates are in their JSON form, which `templates` creates."""
 
 import math
 from dataclasses import dataclass, replace
@@ -9,28 +9,31 @@ Fields = list[Any]
 
 
 class Found(NamedTuple):
-    """A tuple with its id, which never changes, and which a later tuple exceeds."""
+    """A tuple with its id. The id never changes, and later tuples have higher ids."""
 
     id: int
     fields: tuple[Any, ...]
 
 
 class Page(NamedTuple):
-    """Tuples that were found together. `next` is the `after` of the next page; None: this was the last."""
+    """One page of matching tuples. Pass `next` as `after` to get the next page. It is None on the last page."""
 
     tuples: list[Found]
     next: int | None
 
 
 class Done(NamedTuple):
-    """Which alternative was done, from 0 on, and what its guard and each step found or wrote: a `Found`, an id, or None."""
+    """The result of a transaction.
+
+    `alternative` is the index of the alternative that ran. `results` has a `Found`, an id or None for its guard and for each step.
+    """
 
     alternative: int
     results: list[Found | int | None]
 
 
 class Event(NamedTuple):
-    """`kind` is write, take, return, expire or replace. Go on behind `position` after an absence."""
+    """A change of a tuple. `kind` is write, take, return, expire or replace. Pass `position` as `after` to resume after this event."""
 
     kind: str
     id: int
@@ -40,7 +43,7 @@ class Event(NamedTuple):
 
 
 class Place(NamedTuple):
-    """Of a command in its session: its number, and up to which number all replies have arrived."""
+    """A command's session and sequence number, and the number up to which all replies have arrived."""
 
     session: int
     sequence: int
@@ -48,12 +51,12 @@ class Place(NamedTuple):
 
 
 class Operation(Generic[Result]):
-    """`Result` is what its answer says. `timeout`: for how many seconds the cluster may wait with it; None: for ever."""
+    """An operation whose reply is a `Result`. `timeout` is the seconds that it may wait for a tuple; None means forever."""
 
     timeout: float | None = 0.0
-    # Whether it may be done without an answer.
+    # Whether the operation changes the cluster's state, so that it may take effect although no reply arrives.
     changes = True
-    # After so many seconds without an answer another server is asked.
+    # Seconds without a response after which the client tries another server.
     hurry: float | None = None
 
     def __post_init__(self) -> None:
@@ -65,7 +68,7 @@ class Operation(Generic[Result]):
                 object.__setattr__(self, name, None)
 
     def later(self, seconds: float) -> Self:
-        """The same, when so much of its time is over."""
+        """Returns the same operation, with its timeout reduced by `seconds`."""
         if not self.timeout:
             return self
         return replace(self, timeout=max(0.0, self.timeout - seconds))  # type: ignore[type-var]
@@ -125,7 +128,7 @@ class Transaction(Operation[Done | None]):
 
 @dataclass(frozen=True)
 class Release(Operation[None]):
-    """Returns the tuple of the take with this number. - delay: it is back after so many seconds."""
+    """Puts back the tuple of the take with this sequence number, after `delay` seconds."""
 
     sequence: int
     delay: float = 0.0
@@ -133,7 +136,7 @@ class Release(Operation[None]):
 
 @dataclass(frozen=True)
 class Cancel(Operation[None]):
-    """Ends the command with this number, which waits: it finds nothing."""
+    """Cancels the waiting command with this sequence number, which then finds nothing."""
 
     sequence: int
 
@@ -165,7 +168,7 @@ class Count(Operation[int]):
 
 @dataclass(frozen=True)
 class Now(Operation[str]):
-    """The position behind all that was written so far, for whoever may read in the space."""
+    """Asks for the position after all writes so far. The caller needs the right to read the space."""
 
     changes = False
     space: str
@@ -174,7 +177,7 @@ class Now(Operation[str]):
 
 @dataclass(frozen=True)
 class Reservations(Operation[dict[int, int]]):
-    """Of hidden tuples that return at a certain time: by the tuples' ids. - after: those with higher ids, the lowest first."""
+    """Maps the ids of reserved or delayed tuples to their reservations. Lists ids above `after`, the lowest first."""
 
     changes = False
     space: str
@@ -184,7 +187,7 @@ class Reservations(Operation[dict[int, int]]):
 
 @dataclass(frozen=True)
 class Complete(Operation[bool]):
-    """A reserved tuple is gone for good. False: it has returned before."""
+    """Removes a reserved tuple permanently. The result is False if the tuple has already returned."""
 
     reservation: int
 
@@ -194,7 +197,7 @@ class Complete(Operation[bool]):
 
 @dataclass(frozen=True)
 class OpenSession(Operation[int]):
-    """A session that ends when the cluster does not hear of it for so many seconds."""
+    """Opens a session that expires after `seconds` without a request."""
 
     seconds: float
 
@@ -207,7 +210,7 @@ class KeepAlive(Operation[None]):
 
 @dataclass(frozen=True)
 class Acknowledge(Operation[None]):
-    """The reply with this number has arrived: what it took is gone for good."""
+    """Acknowledges the reply with this sequence number, which removes its held tuple permanently."""
 
     session: int
     sequence: int
@@ -215,6 +218,6 @@ class Acknowledge(Operation[None]):
 
 @dataclass(frozen=True)
 class EndSession(Operation[None]):
-    """What it holds returns, and what it waits for ends."""
+    """Ends a session. Its held tuples return, and its waiting commands end."""
 
     session: int

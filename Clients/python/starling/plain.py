@@ -1,4 +1,4 @@
-"""The client for plain programs: each method waits for its result. Any number of threads may use it."""
+"""The blocking client: each method waits for its result. Any number of threads may use it."""
 
 import atexit
 import os
@@ -19,21 +19,21 @@ class Lock(Plain[lock.Lock]):
 
     @property
     def token(self) -> int | None:
-        """The fencing token, while it is held."""
+        """The fencing token while the lock is held, and otherwise None."""
         return self._inner.token
 
     @property
     def is_held(self) -> bool:
-        """Whether it is still ours for sure. Look before each step that needs it."""
+        """Whether this object certainly still holds the lock. Check it before each step that needs the lock."""
         return self._inner.is_held
 
     def acquire(self, timeout: float | None = None) -> int | None:
-        """Waits for the lock. Returns the fencing token, which is higher than each before; None if it was not free in time."""
+        """Waits for the lock. Returns the fencing token, which is higher than all earlier ones, or None if the timeout ends first."""
         owner = threading.get_ident()
         return self._portal.run(lambda: self._inner.acquire_for(owner, timeout), clean=lambda: self._inner.release_for(owner))
 
     def release(self) -> None:
-        """Lets go. Raises `lock-lost` if somebody else may have had it meanwhile. Nothing happens if it is not held."""
+        """Releases the lock, if it is held. Raises `lock-lost` if another client may have held it in the meantime."""
         self._portal.run(self._inner.release, clean=self._inner.release)
 
     def __enter__(self) -> int:
@@ -58,7 +58,7 @@ class Limiter(Plain[limiter.Limiter]):
 
 
 class Client(Plain[client.Client]):
-    """A client of one cluster, for as many threads as you like. `connect` makes one."""
+    """A client of one cluster. Any number of threads may share it. Create one with `connect`."""
 
     def __init__(self, portal: Portal, inner: client.Client) -> None:
         super().__init__(portal, inner)
@@ -67,41 +67,45 @@ class Client(Plain[client.Client]):
     run = plain(client.Client.run)
 
     def space(self, name: str) -> Space:
-        """The space of this name. This sends nothing."""
+        """Returns the space with this name. This sends no request."""
         return Space(self._portal, self._inner.space(name))
 
     def queue(self, name: str) -> Queue:
-        """A queue of jobs that are done although workers die."""
+        """Returns the job queue with this name. Its jobs are done even if workers die."""
         return Queue(self._portal, self._inner.queue(name))
 
     def counter(self, name: str) -> Counter:
-        """A number that many change at once."""
+        """Returns the counter with this name. Many clients may change it at the same time."""
         return Counter(self._portal, self._inner.counter(name))
 
     def limiter(self, name: str, calls: int, seconds: float) -> Limiter:
-        """At most so many calls in so many seconds, over all machines. Whoever says the same shares the limit."""
+        """Returns a rate limiter that allows `calls` calls in `seconds` seconds.
+
+        All clients that pass the same arguments share the limit.
+        """
         return Limiter(self._portal, self._inner.limiter(name, calls, seconds))
 
     def lock(self, name: str, *, holder: str = "", lease: float = 10.0) -> Lock:
-        """A lock with one holder at a time.
+        """Returns the lock with this name. It has one holder at a time.
 
-        - holder: a name that others see. - lease: how long the lock stays after its holder's death.
+        - holder: a name that other clients can see.
+        - lease: the seconds for which the lock stays held after its holder dies.
         """
         return Lock(self._portal, self._inner.lock(name, holder=holder, lease=lease))
 
     def election(self, name: str, *, candidate: str = "", lease: float = 10.0) -> Lock:
-        """A lock for leaders: whoever holds it leads. The fencing token is the term."""
+        """Returns a lock for leader election: its holder is the leader, and the fencing token is the term."""
         return Lock(self._portal, self._inner.election(name, candidate=candidate, lease=lease))
 
     def close(self) -> None:
-        """Returns what is still held, and ends the connections. Closing again does nothing."""
+        """Releases all held tuples, and closes the connections. Closing again does nothing."""
         atexit.unregister(self._leave)
         if self._portal.thread:
             self._portal.run(self._inner.close)
         self._portal.close()
 
     def _leave(self) -> None:
-        """At the end of a program that has not closed it."""
+        """Releases all held tuples if the program exits without closing the client."""
         if self._portal.thread:
             self._portal.run(self._inner.leave)
 

@@ -1,4 +1,4 @@
-"""Queues, for plain programs."""
+"""Queues for the blocking client."""
 
 from collections.abc import Callable
 from typing import Any
@@ -29,15 +29,18 @@ class Queue(Plain[queue.Queue]):
     delete = plain(queue.Queue.delete)
 
     def take(self, timeout: float | None = None) -> Held[Any]:
-        """The next job, which stays hidden while this program lives; false if there is none in time. `finish` it then."""
+        """Takes the next job, which stays hidden from other workers while this program is alive. End it with `finish` or `fail`.
+
+        The result is falsy if no job arrives within the timeout.
+        """
         return Held(self._portal, self._portal.run(lambda: self._inner.take(timeout)), f"a job of '{self._inner.name}'")
 
     def finish(self, job: Held[Any], result: str) -> bool:
-        """Writes the result and ends the job, as one. False: the job has returned before, and is another's, or has a result already."""
+        """Atomically stores the result and ends the job. Returns False if the job has already returned to the queue, or has a result."""
         return job._end(lambda: self._inner.finish(job._inner, result))
 
     def fail(self, job: Held[Any], error: str, attempts: int) -> bool:
-        """Lets the job come again after a while, or gives it up after so many attempts. Returns whether it comes again."""
+        """Records a failed attempt. Returns True if the job will be retried later, and False if it has failed `attempts` times."""
         return job._end(lambda: self._inner.fail(job._inner, error, attempts))
 
     def work(
@@ -50,15 +53,18 @@ class Queue(Plain[queue.Queue]):
         limit: float | None = None,
         keep: float | None = None,
     ) -> int:
-        """Makes results of jobs until none has come for `timeout` seconds. Returns how many it made.
+        """Calls the function for each job, until no job has arrived for `timeout` seconds. Returns the number of stored results.
 
-        The function gets the job's text, and, if it has a second parameter, a `CurrentJob`. If it raises, so does this, and the job
-        returns. It may be called again with a job whose worker died, or was cut off.
+        The function receives the job's text, and a `CurrentJob` if it has a second parameter. It returns the result. If it raises, the job
+        returns to the queue, and `work` raises, too. A job may run again if its worker died or lost its connection.
 
-        - attempts: if the function raises, go on. The job comes again after 1, 2, 4 … seconds, until so many attempts have failed. Then
-          it is among the `failed`. - concurrency: how many jobs it does at once, each in a thread.
-        - limit: how many seconds an attempt may take. Then TimeoutError is raised in the function.
-        - keep: for how many seconds results stay; else a week. What a job says itself counts more than these.
+        - attempts: continue if the function raises. The job is retried after 1, 2, 4 … seconds. After this many attempts, `failed` lists
+          it.
+        - concurrency: the number of jobs that run at the same time, each in its own thread.
+        - limit: the seconds that an attempt may take. After that, TimeoutError is raised in the function.
+        - keep: the seconds for which results are kept. The default is a week.
+
+        A job's own options override `attempts`, `limit` and `keep`.
         """
         rules = Rules(timeout, attempts, concurrency, limit, keep)
         threads = Threaded(function, self._portal, concurrency)
@@ -67,5 +73,5 @@ class Queue(Plain[queue.Queue]):
             return done
 
     def stop(self) -> None:
-        """Ends all `work` of this object after the jobs at hand. Threads and signal handlers may call it."""
+        """Makes all `work` calls of this object return after their running jobs. Other threads and signal handlers may call it."""
         self._portal.home().call_soon_threadsafe(self._inner.stop)

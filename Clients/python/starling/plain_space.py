@@ -1,4 +1,4 @@
-"""Spaces, for plain programs."""
+"""Spaces for the blocking client."""
 
 import functools
 from collections.abc import Callable, Iterator
@@ -15,10 +15,10 @@ Parameters = ParamSpec("Parameters")
 
 
 class Held(Generic[Fields]):
-    """A taken tuple, hidden from others until it is acknowledged or finished (gone for good) or released (back in its place).
+    """A taken tuple that is hidden from other clients until it is acknowledged, finished or released.
 
-    As a block it is the tuple, which is gone at the block's end, and back in its place if the block raises. If nothing matched in time,
-    this is false, and as a block raises `NoMatch`.
+    As a context manager, it yields the tuple's fields. It acknowledges the tuple when the block ends, and releases it if the block raises.
+    If nothing matched within the timeout, this object is falsy, and entering the block raises `NoMatch`.
     """
 
     def __init__(self, portal: Portal, inner: held.Held[Fields] | None, what: str) -> None:
@@ -35,32 +35,32 @@ class Held(Generic[Fields]):
 
     @property
     def id(self) -> int:
-        """The tuple's id, which is higher than that of each tuple before."""
+        """The tuple's id. Later tuples have higher ids."""
         return self._inner.id
 
     @property
     def fields(self) -> Fields:
-        """The tuple."""
+        """The tuple's fields."""
         return self._inner.fields
 
     def acknowledge(self) -> None:
-        """The tuple is gone for good. Raises `session-expired` if it has returned already."""
+        """Removes the tuple permanently. Raises `session-expired` if it has already returned to its space."""
         self._end(self._inner.acknowledge)
 
     def release(self) -> None:
-        """The tuple is back in its place."""
+        """Puts the tuple back in its place in the space."""
         self._end(self._inner.release)
 
     def finish(self, *steps: dict[str, Any]) -> None:
-        """The tuple is gone for good, and its results are there, as one: see `aio.Held.finish`."""
+        """Atomically removes the tuple and runs the steps. See `aio.Held.finish`."""
         self._end(lambda: self._inner.finish(*steps))
 
     def finish_unless_done(self, *steps: dict[str, Any]) -> bool:
-        """The same for steps that fail if somebody has done the work before: see `aio.Held.finish_unless_done`."""
+        """Like `finish`, for steps that fail if the work was already done. In that case it still removes the tuple, and returns False."""
         return self._end(lambda: self._inner.finish_unless_done(*steps))
 
     def _end(self, ending: Work[Result]) -> Result:
-        # If it was interrupted before it began, the tuple returns.
+        # Release the tuple if the call is interrupted before it starts.
         return self._portal.run(ending, clean=self._inner.release)
 
     def __enter__(self) -> Fields:
@@ -73,7 +73,7 @@ class Held(Generic[Fields]):
 def holding(
     method: Callable[Concatenate[space.Space, Parameters], held.Taking[Fields]],
 ) -> Callable[Concatenate[Plain[space.Space], Parameters], Held[Fields]]:
-    """The plain form of `take`."""
+    """Wraps `take` as a blocking method."""
 
     @functools.wraps(method)
     def call(self: Plain[space.Space], /, *template: Parameters.args, **named: Parameters.kwargs) -> Held[Fields]:
@@ -88,7 +88,7 @@ class Space(Plain[space.Space]):
 
     @property
     def name(self) -> str:
-        """Under which others find it."""
+        """The name of the space."""
         return self._inner.name
 
     write = plain(space.Space.write)
@@ -107,10 +107,10 @@ class Space(Plain[space.Space]):
     position = plain(space.Space.position)
 
     def events(self, *template: object, after: str | None = None) -> Iterator[Event]:
-        """What happens from now on to tuples that match, without a gap or a repeat, whichever servers die.
+        """Yields the changes of matching tuples, without gaps or duplicates, even if servers fail.
 
-        - after: the position of the last event that you dealt with, also before a restart. The cluster keeps the last 65,536 events. For
-          who comes later this raises `position-gone`.
+        - after: the position of the last event that you processed, also in an earlier run. By default, events start now. The cluster keeps
+          the last 65,536 events; an older position raises `position-gone`.
         """
         return self._events(*template, after=after or self.position(*template))
 

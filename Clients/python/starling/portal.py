@@ -1,4 +1,4 @@
-"""Lets plain programs use what is made for `asyncio`."""
+"""Lets blocking programs call the `asyncio` client."""
 
 import asyncio
 import contextlib
@@ -16,13 +16,13 @@ from .errors import StarlingError
 Inner = TypeVar("Inner")
 Parameters = ParamSpec("Parameters")
 Result = TypeVar("Result")
-# Seconds for which work that was interrupted may return what it holds.
+# Seconds that interrupted work gets to release the tuples that it holds.
 ENDING = 5.0
 Work: TypeAlias = Callable[[], Coroutine[Any, Any, Result]]
 
 
 class Selector(selectors.DefaultSelector):
-    """Changes nothing in a forked process. The system's selector is that of the parent there, which would miss its events."""
+    """A selector that changes nothing in a forked child. The child shares the parent's kernel selector, so the parent would miss events."""
 
     def __init__(self) -> None:
         super().__init__()
@@ -36,7 +36,7 @@ class Selector(selectors.DefaultSelector):
 
 
 class Call(Generic[Result]):
-    """Work in the loop's thread, for which another thread waits."""
+    """Work that runs in the event loop's thread while another thread waits for it."""
 
     def __init__(self, work: Work[Result], clean: Work[object] | None) -> None:
         self.work, self.clean = work, clean
@@ -47,7 +47,7 @@ class Call(Generic[Result]):
 
     def begin(self) -> None:
         self.task = asyncio.get_running_loop().create_task(self.do())
-        # It may be cancelled before it has begun.
+        # Use a callback, because the task may be cancelled before it starts.
         self.task.add_done_callback(self.end)
 
     def end(self, _: object) -> None:
@@ -62,12 +62,12 @@ class Call(Generic[Result]):
         except asyncio.CancelledError:
             raise
         except BaseException as error:
-            # Also what would end the loop, such as SystemExit: it is for whoever waits.
+            # Pass everything to the waiting thread, even exceptions such as SystemExit that would end the loop.
             self.error = error
             self.answer.set_exception(error)
 
     def give_up(self) -> None:
-        """Nobody waits any more."""
+        """Cancels the work and cleans up, because the caller has stopped waiting."""
         if self.task:
             self.task.cancel()
         if self.clean:
@@ -81,7 +81,7 @@ class Call(Generic[Result]):
 
 
 class Portal:
-    """A thread with an event loop, from the first request on. Whatever keeps sessions alive runs there, while the program works."""
+    """A thread with an event loop, started by the first request. It keeps the sessions alive while the program does other work."""
 
     def __init__(self) -> None:
         self.is_closed = False
@@ -90,12 +90,12 @@ class Portal:
         portals.add(self)
 
     def forget(self) -> None:
-        """A forked process has none of its parent's threads."""
+        """Forgets the thread. A forked process has none of its parent's threads."""
         self.starting = threading.Lock()
         self.thread: threading.Thread | None = None
 
     def home(self) -> asyncio.AbstractEventLoop:
-        """The loop, which runs."""
+        """Returns the running event loop, and starts its thread if necessary."""
         if self.thread:
             return self.loop
         with self.starting:
@@ -112,9 +112,10 @@ class Portal:
     def run(
         self, work: Work[Result], clean: Work[object] | None = None, meanwhile: Callable[[Future[Result]], None] | None = None
     ) -> Result:
-        """Waits for the result. What interrupts the wait, such as the exception of a signal, cancels the work.
+        """Runs the work, and waits for its result. If the wait is interrupted, for example by a signal's exception, the work is cancelled.
 
-        - clean: what to do then, whether the work was done or not. - meanwhile: what this thread does until there is an answer.
+        - clean: runs after an interruption, whether the work was done or not.
+        - meanwhile: runs in this thread until the result is available.
         """
         call: Call[Result] | None = None
         try:
@@ -129,17 +130,17 @@ class Portal:
             if self.thread and not (call and error is call.error):
                 self.loop.call_soon_threadsafe((call or Call(work, clean)).give_up)
                 if call and meanwhile:
-                    # What the work holds is back before the program goes on.
+                    # Let the work release its tuples before the program continues.
                     call.is_over.wait(ENDING)
-            # A result that did not arrive is nobody's, also while somebody looks at the exception's frames.
+            # Drop an undelivered result now, so that the exception's traceback does not keep its tuple held.
             del call
             raise
 
     def close(self) -> None:
-        """Ends the thread, and all that others still wait for."""
+        """Cancels all pending calls, and stops the thread."""
 
         async def cancel() -> None:
-            # Some begin another one at their end.
+            # Some tasks start another task when they end.
             while others := asyncio.all_tasks() - {asyncio.current_task()}:
                 for task in others:
                     task.cancel()
@@ -158,7 +159,7 @@ portals: "weakref.WeakSet[Portal]" = weakref.WeakSet()
 
 
 def forget_all() -> None:
-    """In a forked process."""
+    """Resets all portals in a forked child."""
     for portal in portals:
         portal.forget()
 
@@ -168,7 +169,7 @@ if hasattr(os, "register_at_fork"):
 
 
 class Plain(Generic[Inner]):
-    """The plain form of an object."""
+    """A blocking wrapper of an asynchronous object."""
 
     def __init__(self, portal: Portal, inner: Inner) -> None:
         self._portal, self._inner = portal, inner
@@ -177,7 +178,7 @@ class Plain(Generic[Inner]):
 def plain(
     method: Callable[Concatenate[Inner, Parameters], Coroutine[Any, Any, Result]],
 ) -> Callable[Concatenate[Plain[Inner], Parameters], Result]:
-    """The plain form of a method, with the same parameters, result and description."""
+    """Wraps a coroutine method as a blocking one, with the same parameters, result and docstring."""
 
     @functools.wraps(method)
     def call(self: Plain[Inner], /, *arguments: Parameters.args, **named: Parameters.kwargs) -> Result:

@@ -1,4 +1,4 @@
-"""A work queue that loses no job: docs/programming/python.md, "Queues". `jobs` says how jobs are written."""
+"""A work queue that loses no job. See docs/programming/python.md, "Queues". The module `jobs` describes its tuples."""
 
 import asyncio
 from collections.abc import Awaitable, Callable, Iterable, Sequence
@@ -22,7 +22,7 @@ from .work import Function, Rules, Work
 
 
 class Failed(NamedTuple):
-    """A job that was given up."""
+    """A job that has used all its attempts, with its last error."""
 
     id: int
     job: str
@@ -30,7 +30,7 @@ class Failed(NamedTuple):
 
 
 class Queue:
-    """Jobs and results are strings: JSON, where they are more."""
+    """A work queue. Jobs and results are strings; use JSON for structured data."""
 
     def __init__(self, sessions: Sessions, name: str) -> None:
         self.name = name
@@ -52,19 +52,22 @@ class Queue:
         unique: str | None = None,
         then: Sequence[str] | str = (),
     ) -> int:
-        """Returns the job's id.
+        """Adds a job, and returns its id.
 
-        - delay, at: it begins after so many seconds, or at that time (seconds since 1970, or with a time zone).
-        - priority: "high", "normal" or "low". - attempts: how often it is tried. - limit: how many seconds an attempt may take.
-        - keep: for how many seconds its result stays; else a week.
-        - unique: a key. If a job with this key waits or is worked on, this adds none, and returns that one's id.
-        - then: queues that the result goes through as a job. The last result is found there under the id of the first job.
+        - delay: the seconds until the job can start.
+        - at: the time when the job can start, as a datetime with a time zone or as seconds since 1970.
+        - priority: "high", "normal" or "low".
+        - attempts: the maximum number of attempts.
+        - limit: the seconds that an attempt may take.
+        - keep: the seconds for which the result is kept. The default is a week.
+        - unique: a key. If a job with this key is waiting or running, no job is added, and that job's id is returned.
+        - then: a chain of queues. Each result becomes a job in the next queue. The last queue stores its result under the first job's id.
         """
         made = Job.make(job, priority, attempts, limit, keep, unique, then)
         steps = [write(self._spaces.jobs, *made.fields, delay=delay, at=at)]
         alternatives = [transaction(*steps)]
         if unique is not None:
-            # The id of whoever is there, or the key with ours.
+            # Read the id of the job that has the key, or else add this job together with the key.
             there = transaction(guard=read(self._spaces.control, "unique", unique, int))
             alternatives = [there, transaction(*steps, write(self._spaces.control, "unique", unique, id_of(1)))]
         done = await self._sessions.do(Transaction(alternatives, 0.0))
@@ -85,14 +88,15 @@ class Queue:
         keep: float | None = None,
         then: Sequence[str] | str = (),
     ) -> list[int]:
-        """Adds many jobs by few requests: each 500 are added as one. Returns their ids. The options are those of `add`."""
+        """Adds many jobs, and returns their ids. Each batch of up to 500 is added atomically. The options are those of `add`."""
         made = [Job.make(job, priority, attempts, limit, keep, None, then) for job in jobs]
         return await write_all(self._sessions, [write(self._spaces.jobs, *job.fields, delay=delay, at=at) for job in made], 500)
 
     async def ask(self, job: str, timeout: float = 60.0) -> str:
-        """Adds a job, and waits for its result. Whoever runs `work` answers.
+        """Adds a job, and waits for a worker to return its result.
 
-        Raises `job-failed` with the error if it was given up, and `NoMatch` if there is no result in time. Then nobody begins it any more.
+        Raises `job-failed` with the error if the job has used all its attempts. Raises `NoMatch` if no result arrives within the timeout;
+        no worker starts the job after that.
         """
         written: int = await self._sessions.do(Write(self._spaces.jobs, tuple_json(("job", job)), timeout))
         id = str(written)
@@ -107,12 +111,12 @@ class Queue:
         return result
 
     async def result(self, id: int, timeout: float | None = 0.0) -> str | None:
-        """Of the job with this id; None if it is not there in time."""
+        """Returns the result of the job with this id, or None if there is none within the timeout."""
         found = await self._sessions.cluster.ask(Read(self._spaces.results, template_json((str(id), str)), timeout))
         return found and found.fields[1]
 
     async def progress(self, id: int) -> str | None:
-        """What the job with this id has said last of its progress; None if nobody works on it."""
+        """Returns the progress that the job with this id last reported, or None if it is not running."""
         found = await self._sessions.cluster.ask(Read(self._spaces.running, template_json((id, str, str, str)), 0.0))
         return found and found.fields[3]
 
@@ -129,23 +133,26 @@ class Queue:
         keep: float | None = None,
         then: Sequence[str] | str = (),
     ) -> None:
-        """Adds the job again and again: `schedule("report", "0 7 * * mon-fri", "weather", "Europe/Berlin")`.
+        """Adds the job on a cron schedule, as in `schedule("report", "0 7 * * mon-fri", "weather", "Europe/Berlin")`.
 
-        Say it at each start of your program: the same again changes nothing, and another schedule of this name replaces the old one.
-        What was missed while no worker was there comes once. The options are those of `add`.
+        You can call this at every start of your program: an identical schedule changes nothing, and a different one with the same name
+        replaces the old one. If runs were missed while no worker was running, the job runs once. The options are those of `add`.
         """
         await self._schedules.set(name, cron, zone, Job.make(job, priority, attempts, limit, keep, None, then))
 
     async def unschedule(self, name: str) -> bool:
-        """Ends a schedule. False: there is none."""
+        """Removes a schedule. Returns False if it does not exist."""
         return await self._schedules.remove(name)
 
     async def schedules(self) -> list[Schedule]:
-        """All of them."""
+        """Returns all schedules of this queue."""
         return [*(await self._schedules.all()).values()]
 
     async def take(self, timeout: float | None = None) -> Held[Any] | None:
-        """The next job, as ("job", what, …), hidden while this program lives; None if there is none in time. `finish` it then."""
+        """Takes the next job, as ("job", what, …). Returns None if no job arrives within the timeout.
+
+        The job stays hidden from other workers while this program is alive. End it with `finish` or `fail`.
+        """
         while held := await self._taker.take(timeout):
             attempts = held.job.attempts
             if not (held.has_died and attempts and await held.count_death(attempts)):
@@ -153,14 +160,14 @@ class Queue:
         return held
 
     async def next(self, timeout: float | None) -> Held[Any] | None:
-        """As `take`, for programs of earlier releases."""
+        """An alias of `take`, for programs written for earlier releases."""
         return await self.take(timeout)
 
     async def wake(self) -> None:
-        """Does nothing, for programs of earlier releases. The cluster returns failed jobs, and no longer the program."""
+        """Does nothing. It remains for programs written for earlier releases; the cluster now retries failed jobs by itself."""
 
     async def finish(self, job: Held[Any], result: str) -> bool:
-        """Writes the result and ends the job, as one. False: the job has returned before, and is another's, or has a result already."""
+        """Atomically stores the result and ends the job. Returns False if the job has already returned to the queue, or has a result."""
         assert isinstance(job, HeldJob), "`take` returns the jobs that can be finished"
         try:
             return await job.store(result, None)
@@ -169,11 +176,11 @@ class Queue:
                 return False
             raise
         finally:
-            # What is no result, for example.
+            # Release the job if it is still held, for example because the result is not a string.
             await job.release()
 
     async def fail(self, job: Held[Any], error: str, attempts: int) -> bool:
-        """Lets the job come again after a while, or gives it up after so many attempts. Returns whether it comes again."""
+        """Records a failed attempt. Returns True if the job will be retried later, and False if it has failed `attempts` times."""
         assert isinstance(job, HeldJob), "`take` returns the jobs that can fail"
         try:
             return await job.fail(text(error), job.job.attempts or attempts) is not None
@@ -192,19 +199,23 @@ class Queue:
         limit: float | None = None,
         keep: float | None = None,
     ) -> int:
-        """Makes results of jobs until none has come for `timeout` seconds. Returns how many it made.
+        """Calls the function for each job, until no job has arrived for `timeout` seconds. Returns the number of stored results.
 
-        The function gets the job's text, and, if it has a second parameter, a `CurrentJob`. If it raises, so does this, and the job
-        returns. It may be called again with a job whose worker died, or was cut off.
+        The function receives the job's text, and a `CurrentJob` if it has a second parameter. It returns the result. If it raises, the job
+        returns to the queue, and `work` raises, too. A job may run again if its worker died or lost its connection.
 
-        - attempts: if the function raises, go on. The job comes again after 1, 2, 4 … seconds, until so many attempts have failed. Then
-          it is among the `failed`. - concurrency: how many jobs it does at once. - limit: how many seconds an attempt may take.
-        - keep: for how many seconds results stay; else a week. What a job says itself counts more than these.
+        - attempts: continue if the function raises. The job is retried after 1, 2, 4 … seconds. After this many attempts, `failed` lists
+          it.
+        - concurrency: the number of jobs that run at the same time.
+        - limit: the seconds that an attempt may take.
+        - keep: the seconds for which results are kept. The default is a week.
+
+        A job's own options override `attempts`, `limit` and `keep`.
         """
         return await self.do_work(Asynchronous(function), Rules(timeout, attempts, concurrency, limit, keep))
 
     async def do_work(self, function: Function, rules: Rules) -> int:
-        """As `work`. After the first SIGTERM it ends with the jobs at hand."""
+        """Implements `work`. After the first SIGTERM it finishes the running jobs and returns."""
         work, loop = Work(self._taker, function, rules), asyncio.get_running_loop()
         self._works.add(work)
         try:
@@ -214,21 +225,21 @@ class Queue:
             self._works.discard(work)
 
     def stop(self) -> None:
-        """Ends all `work` of this object after the jobs at hand."""
+        """Makes all `work` calls of this object return after their running jobs."""
         for work in self._works:
             work.stop()
 
     async def pause(self) -> None:
-        """Workers take no more jobs, also those of other programs."""
+        """Stops all workers from taking jobs, including those of other programs."""
         paused = transaction(guard=read(self._spaces.control, "paused"))
         await self._sessions.do(Transaction([paused, transaction(write(self._spaces.control, "paused"))], 0.0))
 
     async def resume(self) -> None:
-        """Workers go on."""
+        """Lets workers take jobs again after `pause`."""
         await self._sessions.do(TakeAll(self._spaces.control, ["paused"], 1000, False, None))
 
     async def failed(self) -> list[Failed]:
-        """The jobs that were given up, the oldest first."""
+        """Returns the jobs that have used all their attempts, the oldest first."""
         found: list[Failed] = []
         after = None
         while True:
@@ -238,9 +249,10 @@ class Queue:
                 return found
 
     async def retry(self, id: int) -> int | None:
-        """Adds a job again that was given up, with its options. Returns its new id.
+        """Adds a failed job again, with its options. Returns its new id.
 
-        None: there is no such job, or another job with its `unique` key waits or is worked on. Then the job stays among the `failed`.
+        Returns None if there is no such job, or if another job with the same `unique` key is waiting or running. In the second case the job
+        stays among the failed ones.
         """
         try:
             done = await self._sessions.do(Transaction(retried(self._spaces, id), 0.0))
@@ -251,7 +263,7 @@ class Queue:
         return next((new for new in done.results if isinstance(new, int)), None) if done else None
 
     async def delete(self, id: int) -> bool:
-        """Removes a job that waits, also for its time, or was given up. False: there is none, or somebody works on it."""
+        """Deletes a waiting, delayed or failed job. Returns False if there is no such job, or if it is running."""
         hidden = await self._sessions.cluster.ask(Reservations(self._spaces.jobs, id - 1, 1))
         is_gone = id in hidden and await self._sessions.do(Complete(hidden[id]))
         if is_gone or await self._sessions.do(Remove(self._spaces.jobs, id)) is not None:

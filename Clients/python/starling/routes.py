@@ -1,4 +1,4 @@
-"""Operations as requests of the HTTP API, and its answers: docs/programming/http.md."""
+"""Converts operations to requests of the HTTP API, and its responses to results. See docs/programming/http.md."""
 
 import json
 from typing import Any
@@ -37,7 +37,7 @@ Body = dict[str, Any]
 
 
 def request(operation: Operation[Any], session: int = 0) -> tuple[str, str, Body | None]:
-    """Method, path and body. - session: in which the operation is a command."""
+    """Returns the method, path and body of the request. `session` is the id of the command's session."""
     match operation:
         case Write(space, fields, lease):
             return "POST", f"{_space(space)}/tuples", {"tuple": fields} | ({} if lease is None else {"lease": lease})
@@ -80,7 +80,7 @@ def request(operation: Operation[Any], session: int = 0) -> tuple[str, str, Body
 
 
 def result(operation: Operation[Any], answer: Body, position: str) -> Any:
-    """What the operation promises, of an answer that is no failure."""
+    """Returns the operation's result from a successful response."""
     match operation:
         case Write():
             return int(answer["id"])
@@ -107,12 +107,12 @@ def result(operation: Operation[Any], answer: Body, position: str) -> Any:
 
 
 def nothing(operation: Operation[Any]) -> Any:
-    """What the operation promises when nothing matched."""
+    """Returns the operation's result for the case that nothing matched."""
     return False if isinstance(operation, (Replace, Renew, Complete)) else None
 
 
 def event(data: str) -> Event:
-    """One of a stream. Raises `StarlingError` for that which ends it."""
+    """Decodes one event of a stream. Raises `StarlingError` if it is the error that ends the stream."""
     told = json.loads(data)
     if "error" in told:
         raise StarlingError(told["code"], told["error"])

@@ -1,7 +1,7 @@
-"""Jobs that come again and again, at times that cron's format names.
+"""Recurring jobs with cron schedules.
 
-("schedule", name, cron, time zone, what, options)  in the space "NAME control"
-("tick", schedule's id, due)                        in the space "NAME jobs", where it shows when it is due (ms since 1970)
+    ("schedule", name, cron, time zone, what, options)  in "NAME control"
+    ("tick", schedule's id, due)                        in "NAME jobs", hidden until `due` (ms since 1970)
 """
 
 from datetime import UTC, datetime
@@ -15,12 +15,12 @@ from .sessions import Sessions
 from .steps import Step, id_of, read, take, transaction, write
 from .templates import template_json
 
-# Seconds until a schedule that a worker does not understand is offered again.
+# Seconds until a schedule that a worker cannot parse is offered again.
 UNKNOWN = 60.0
 
 
 class Schedule(NamedTuple):
-    """When a job is added to a queue again and again."""
+    """A recurring job, with the times at which it is added to its queue."""
 
     name: str
     cron: str
@@ -30,13 +30,13 @@ class Schedule(NamedTuple):
 
 
 class Schedules:
-    """Those of one queue. Its workers do them, whoever is there."""
+    """The schedules of one queue. Any running worker of the queue executes them."""
 
     def __init__(self, sessions: Sessions, spaces: Spaces) -> None:
         self.sessions, self.spaces = sessions, spaces
 
     async def set(self, name: str, cron: str, zone: str, job: Job) -> None:
-        """Adds a schedule, or replaces the one of this name. If it is the same, nothing changes."""
+        """Adds a schedule, or replaces the one with this name. An identical schedule changes nothing."""
         times = Cron.read(cron, zone)
         fields = (name, cron, zone, job.what, dict(job.options) | ({} if job.priority == "normal" else {"priority": job.priority}))
         due = milliseconds(times.next(await self.now()))
@@ -46,12 +46,12 @@ class Schedules:
         await self.sessions.do(Transaction([same, transaction(*begin, guard=old), transaction(*begin)], 0.0))
 
     async def remove(self, name: str) -> bool:
-        """Ends a schedule. False: there is none."""
+        """Removes a schedule. Returns False if it does not exist."""
         ending = transaction(guard=take(self.spaces.control, "schedule", name, str, str, str, dict))
         return await self.sessions.do(Transaction([ending], 0.0)) is not None
 
     async def all(self) -> dict[int, Schedule]:
-        """By their ids."""
+        """Returns all schedules by their ids."""
         template = template_json(("schedule", str, str, str, str, dict))
         found: dict[int, Schedule] = {}
         after = None
@@ -62,16 +62,16 @@ class Schedules:
                 return found
 
     async def due(self, held: Held[Any], now: int) -> None:
-        """Adds the job of a schedule, and the tick for its next time, as one. - now: the cluster's, in ms since 1970."""
+        """Atomically adds a schedule's job and the tick for its next run. `now` is the cluster's time, in ms since 1970."""
         _, id, due = held.fields
         schedule = (await self.all()).get(id)
         if schedule is None:
-            # It was removed or replaced.
+            # The schedule was removed or replaced.
             await held.acknowledge()
             return
         priority = schedule.options.get("priority", "normal")
         job = Job(schedule.job, priority, {name: value for name, value in schedule.options.items() if name != "priority"})
-        # What was missed while no worker was there comes once.
+        # All runs that were missed while no worker was running become one run.
         try:
             following = Cron.read(schedule.cron, schedule.zone).next(datetime.fromtimestamp(max(due, now) / 1000, UTC))
         except ValueError:
@@ -85,7 +85,7 @@ class Schedules:
         )
 
     async def now(self) -> datetime:
-        """The cluster's time, which the id of a new tuple tells."""
+        """Returns the cluster's time, which it reads from the id of a new tuple."""
         done = await self.sessions.do(Transaction([transaction(write(self.spaces.control, "now", lease=1))], 0.0))
         id = done.results[-1] if done else None
         assert isinstance(id, int), "a transaction without a guard is done at once"
@@ -93,10 +93,10 @@ class Schedules:
 
 
 def tick(spaces: Spaces, id: object, due: int) -> Step:
-    """Shows when the schedule with this id is due."""
+    """Returns the step that writes a tick, which stays hidden until the schedule with this id is due."""
     return write(spaces.jobs, "tick", id, due, at=due / 1000)
 
 
 def milliseconds(moment: datetime) -> int:
-    """Since 1970."""
+    """Returns the milliseconds since 1970."""
     return round(moment.timestamp() * 1000)

@@ -1,4 +1,4 @@
-"""What the client needs from a server, over HTTP or ZeroMQ."""
+"""The interface of a server, over HTTP or ZeroMQ."""
 
 from collections.abc import AsyncIterator, Sequence
 from typing import NamedTuple, Protocol, TypeVar
@@ -16,28 +16,28 @@ class Contact(NamedTuple):
 
 
 class Server(Protocol):
-    """One machine, over one protocol. Its text is its address, with the name that the program gave."""
+    """One machine, reached over one protocol. `str()` returns its address, with the host name that the program gave."""
 
     async def connect(self) -> None:
         """Makes sure that a connection is open. Raises `Unreachable`."""
 
     async def ask(self, operation: Operation[Result], place: Place | None = None) -> Result:
-        """Raises `Unreachable` if another server may do better."""
+        """Sends the operation once. Raises `Unreachable` if another server should be tried."""
 
     def events(self, space: str, template: Fields, after: str) -> AsyncIterator[Event | str]:
-        """Events behind a position, and now and then only the position that is reached."""
+        """Yields the events after a position. From time to time it yields only the position that the stream has reached."""
 
     async def neighbours(self) -> Sequence[Contact]:
-        """All servers of its cluster, as far as it tells and as they can be reached as it can."""
+        """Returns the servers of the cluster that this server lists, if they can be reached in the same way."""
 
     def is_avoided(self) -> bool:
-        """Whether it has fallen silent, and has not answered since."""
+        """Whether the server has fallen silent, and has not answered since."""
 
     def disconnect(self) -> None:
         """Closes the connections that later requests would use."""
 
     def restart(self) -> None:
-        """Works in another event loop from now on."""
+        """Forgets the tasks and connections of the previous event loop."""
 
     async def close(self) -> None:
-        """Ends its connections."""
+        """Closes all connections."""

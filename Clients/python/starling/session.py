@@ -1,4 +1,4 @@
-"""Sessions: what is done in them is done once, however often it is sent, and what they take returns when they end."""
+"""Sessions. A command in a session runs once, however often it is sent. The session's held tuples return when it ends."""
 
 import asyncio
 import contextlib
@@ -14,26 +14,26 @@ Result = TypeVar("Result")
 
 
 class Session:
-    """Numbers its commands, and acknowledges their replies. `Sessions` keeps it alive until it ends."""
+    """Numbers a session's commands, and acknowledges their replies. `Sessions` keeps the session alive until it ends."""
 
     def __init__(self, cluster: Cluster, id: int, seconds: float) -> None:
         self.cluster, self.id, self.seconds = cluster, id, seconds
-        # The number 1 is for opening it, where that is a command.
+        # Sequence number 1 is used by the command that opens the session over ZeroMQ.
         self.sequence = 1
-        # Commands whose replies must not be acknowledged yet: they are under way, or hold a tuple.
+        # The commands whose replies must not be acknowledged yet, because they are in flight or hold a tuple.
         self.open: set[int] = set()
-        # The command that holds a tuple; 0: none does.
+        # The sequence number of the command that holds a tuple, or 0.
         self.held = 0
-        # How many commands are under way.
+        # The number of commands in flight.
         self.busy = 0
         self.is_over = False
         self.heard = now()
         self.proof: asyncio.Task[None] | None = None
 
     async def do(self, operation: Operation[Result], holds: bool = False) -> Result:
-        """Does it once, and acknowledges as one with it what arrived before.
+        """Runs the operation exactly once. The same request acknowledges the earlier replies.
 
-        - holds: if it finds a tuple, that stays hidden until the command is acknowledged or released.
+        - holds: a tuple that the operation finds stays hidden until the command is acknowledged or released.
         """
         self.sequence += 1
         number = self.sequence
@@ -51,28 +51,28 @@ class Session:
         return result
 
     async def acknowledge(self) -> None:
-        """What it holds is gone for good."""
+        """Removes the held tuple permanently."""
         await self.cluster.ask(Acknowledge(self.id, self.held))
         self.let_go()
 
     async def release(self, delay: float = 0.0) -> None:
-        """What it holds is back in its place, after so many seconds."""
+        """Puts the held tuple back after `delay` seconds."""
         await self.do(Release(self.held, delay))
         self.let_go()
 
     def let_go(self) -> int:
-        """The next command acknowledges what is held. Returns the number of the command that took it."""
+        """Lets the next command acknowledge the held tuple. Returns the sequence number of the command that took it."""
         number, self.held = self.held, 0
         self.open.discard(number)
         return number
 
     def keep_on(self, number: int) -> None:
-        """The next command does not acknowledge what that one took, if no command has done so yet."""
+        """Undoes `let_go` for the command with this number, unless a command has already acknowledged it."""
         self.held = number
         self.open.add(number)
 
     async def prove(self) -> None:
-        """Keeps it alive. Tries until a server has heard that, or the session is over."""
+        """Sends a keep-alive, and retries until a server confirms it or the session has ended."""
         backoff = Backoff()
         while not self.is_over:
             try:
@@ -84,7 +84,7 @@ class Session:
                 await asyncio.sleep(backoff.after(error))
 
     async def end(self) -> None:
-        """What it holds returns, and what it waits for ends. Without a word if that is so already, or nobody answers."""
+        """Ends the session: its held tuple returns, and its waiting commands end. Ignores errors, because the session expires anyway."""
         self.is_over = True
         if self.proof:
             self.proof.cancel()

@@ -1,4 +1,4 @@
-"""All sessions of a client."""
+"""The pool of a client's sessions."""
 
 import asyncio
 import contextlib
@@ -18,15 +18,15 @@ from .steps import Step, transaction
 
 Result = TypeVar("Result")
 Undo: TypeAlias = Callable[[Session, Result], Awaitable[object]]
-# How many commands go at once (and half as many new sessions), and how many sessions are kept for the next tuples that are taken.
+# The maximum number of commands in flight (half as many sessions may be opening), and of idle sessions kept for later takes.
 AT_ONCE = 64
 SPARE = 64
-# Seconds within which a client that closes ends what it began.
+# Seconds that a closing client gets to finish its cleanup.
 CLOSING = 3.0
 
 
 class Sessions:
-    """One session for each tuple that is held, and one for all commands that hold nothing and do not wait."""
+    """Keeps one session for each held tuple, and a shared one for all commands that neither hold a tuple nor wait."""
 
     def __init__(self, cluster: Cluster, seconds: float, heartbeat: Heartbeat) -> None:
         self.cluster, self.seconds, self.heartbeat = cluster, seconds, heartbeat
@@ -36,11 +36,11 @@ class Sessions:
         self.all: set[Session] = set()
         self.idle: list[Session] = []
         self.common: Session | None = None
-        # What goes on although nobody waits for it any longer.
+        # Background tasks that must finish although no caller waits for them.
         self.endings: set[asyncio.Task[Any]] = set()
 
     def settle(self) -> None:
-        """Works in the running event loop from now on. Sessions stay, but those of a process are not for its forked children."""
+        """Binds the pool to the running event loop. It keeps its sessions, except in a forked child, which must not use its parent's."""
         if self.is_closed:
             raise StarlingError("closed", "this client is closed")
         if (moves := self.cluster.settle()) == self.moves:
@@ -55,7 +55,7 @@ class Sessions:
         self.heartbeat.settle()
 
     async def do(self, operation: Operation[Result]) -> Result:
-        """Does what holds nothing."""
+        """Runs an operation that holds no tuple."""
         self.settle()
         if operation.timeout != 0:
             session, result = await self.begin(operation)
@@ -70,14 +70,14 @@ class Sessions:
                 except StarlingError as error:
                     if error.code != "session-expired":
                         raise
-                    # The machine has slept, perhaps.
+                    # The session expired, perhaps because the machine slept.
                     self.drop(session)
                     if error.may_be_done:
                         raise
                 await asyncio.sleep(backoff.after())
 
     async def share(self) -> Session:
-        """The session for all commands that hold nothing and do not wait."""
+        """Returns the shared session for commands that neither hold a tuple nor wait."""
         if self.common and self.is_usable(self.common):
             return self.common
         # Commands share one attempt to open it. If they took turns, each would add its timeout to that of the next.
@@ -94,9 +94,11 @@ class Sessions:
         return self.common
 
     async def begin(self, operation: Operation[Result], holds: bool = False, undo: Undo[Result] | None = None) -> tuple[Session, Result]:
-        """Does it, in a session that is the caller's then. If nobody waits for it any longer, it ends, and what it takes returns.
+        """Runs the operation in its own session, which the caller then owns.
 
-        - undo: what to do instead if it was done by then. The session is this one's.
+        If the caller is cancelled, the session ends, so that a taken tuple returns.
+
+        - undo: called with the session and the result instead, after the operation has ended. It then owns the session.
         """
         self.settle()
         began, backoff = time.monotonic(), Backoff()
@@ -107,7 +109,7 @@ class Sessions:
                 return session, await (self.undoing(session, asked, undo) if undo else asked)
             except StarlingError as error:
                 self.give_back(session) if error.is_final else self.drop(session)
-                # The machine has slept, perhaps. What a session takes returns at its end, so a take can begin anew.
+                # The machine may have slept. An expired session returns its held tuples, so a take is safe to repeat.
                 if error.code != "session-expired" or (error.may_be_done and not holds):
                     raise
             except BaseException:
@@ -117,7 +119,7 @@ class Sessions:
             await asyncio.sleep(backoff.after())
 
     async def undoing(self, session: Session, asked: Coroutine[Any, Any, Result], undo: Undo[Result]) -> Result:
-        """Waits for a command, which is undone if nobody waits any longer."""
+        """Waits for a command, and undoes it if the caller is cancelled."""
         asking = asyncio.create_task(asked)
         try:
             return await asyncio.shield(asking)
@@ -126,11 +128,11 @@ class Sessions:
             raise
 
     async def take_back(self, session: Session, asking: "asyncio.Task[Result]", undo: Undo[Result]) -> None:
-        """Ends a command that waits, or undoes it if it was done by then."""
+        """Cancels a waiting command, or undoes it if it has already completed."""
         number, backoff = session.sequence, Backoff()
         try:
             while not asking.done():
-                # It is missed while the command is still on its way.
+                # Repeat the cancellation, because it has no effect if it arrives before the command.
                 await session.do(Cancel(number))
                 await asyncio.wait({asking}, timeout=0.1 + backoff.after())
             await undo(session, asking.result())
@@ -140,7 +142,7 @@ class Sessions:
             raise
 
     async def borrow(self) -> Session:
-        """One that is open."""
+        """Returns an idle session, or opens a new one."""
         while self.idle:
             session = self.idle.pop()
             if self.is_usable(session):
@@ -149,7 +151,7 @@ class Sessions:
         return await self.open()
 
     async def open(self) -> Session:
-        """A new one, which is kept alive until it ends."""
+        """Opens a new session, and keeps it alive until it ends."""
         async with self.openings:
             id = await self.cluster.ask(OpenSession(self.seconds))
         session = Session(self.cluster, id, self.seconds)
@@ -160,11 +162,11 @@ class Sessions:
         return session
 
     def is_usable(self, session: Session) -> bool:
-        """Whether the cluster still knows it, as far as one can tell."""
+        """Whether the session has probably not expired."""
         return not session.is_over and now() - session.heard < self.seconds
 
     async def keep(self) -> None:
-        """Keeps all of them alive."""
+        """Keeps all sessions alive."""
         while self.all:
             await asyncio.sleep(self.seconds / 3)
             for session in self.all:
@@ -173,14 +175,14 @@ class Sessions:
             self.heartbeat.check()
 
     def give_back(self, session: Session) -> None:
-        """For the next who needs one. It holds nothing and waits for nothing."""
+        """Returns a session to the pool. It must neither hold a tuple nor have a waiting command."""
         if len(self.idle) < SPARE:
             self.idle.append(session)
         else:
             self.drop(session)
 
     def drop(self, session: Session) -> None:
-        """Ends it, and does not wait for that. Nothing happens if it was dropped before."""
+        """Ends a session in the background. Does nothing if it was already dropped."""
         if session not in self.all:
             return
         self.all.remove(session)
@@ -188,10 +190,10 @@ class Sessions:
         self.go_on(session.end())
 
     def abandon(self, session: Session, *steps: Step) -> None:
-        """Ends it, from any thread: what it holds is nobody's. - steps: to be done before."""
+        """Runs the steps and ends a session whose held tuple is no longer referenced. Any thread may call this."""
         loop = self.cluster.loop
         if loop and self.process == os.getpid():
-            # A loop that is closed has ended its sessions, or its program has ended.
+            # If the loop is closed, its sessions have already ended, or the program has.
             with contextlib.suppress(RuntimeError):
                 loop.call_soon_threadsafe(self._abandon, session, steps)
 
@@ -209,24 +211,24 @@ class Sessions:
             self.drop(session)
 
     async def surely(self, work: Coroutine[Any, Any, Result]) -> Result:
-        """Does it to its end, also if whoever waits for it is interrupted."""
+        """Runs the work to completion, even if the caller is cancelled."""
         return await asyncio.shield(self.go_on(work))
 
     def go_on(self, work: Coroutine[Any, Any, Result]) -> "asyncio.Task[Result]":
-        """Does it while others go on. A client that closes waits for it."""
+        """Runs the work in the background. `close` waits for it."""
         task = asyncio.create_task(work)
         self.endings.add(task)
         task.add_done_callback(self.endings.discard)
-        # Nobody may be there to hear of an error.
+        # Retrieve the exception, because the task may never be awaited.
         task.add_done_callback(lambda done: done.cancelled() or done.exception())
         return task
 
     async def close(self, but_busy: bool = False) -> None:
-        """Ends all of them, within some seconds. - but_busy: not those in which a command is under way."""
+        """Ends all sessions, within a few seconds. With `but_busy`, spares those that have a command in flight."""
         if self.is_closed:
             return
         began = time.monotonic()
-        # What was interrupted needs sessions to end.
+        # Interrupted work still needs sessions for its cleanup.
         if self.endings:
             await asyncio.wait(self.endings, timeout=CLOSING / 2)
         self.is_closed = True

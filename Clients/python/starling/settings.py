@@ -1,4 +1,4 @@
-"""Finds the cluster as the command line does: arguments, environment, config file, and what `starling demo` and `starling login` saved."""
+"""Finds the cluster as the command line does: from arguments, the environment, the config file, or a saved demo or login."""
 
 import json
 import os
@@ -17,7 +17,7 @@ UNKNOWN = (
 
 
 class Listed(NamedTuple):
-    """A server of a client file. What it lacks is empty."""
+    """A server in a client file. Missing values are empty."""
 
     client: str
     http: str
@@ -26,16 +26,16 @@ class Listed(NamedTuple):
 
 @dataclass(frozen=True)
 class Settings:
-    """Which cluster it is, and who we are there."""
+    """The cluster to connect to, and the client's credentials."""
 
-    # Addresses that somebody named; empty: all that are listed.
+    # The addresses that the user gave. If empty, all listed servers are used.
     named: Sequence[str]
-    # Where they were named.
+    # The source of those addresses, for messages.
     origin: str
-    # Of the pages, if that was set.
+    # The HTTP address from the setting `web`, or empty.
     web: str
     listed: Sequence[Listed]
-    # 0: any.
+    # The cluster's id, or 0 to accept any cluster.
     cluster: int
     token: str
     is_encrypted: bool
@@ -43,20 +43,20 @@ class Settings:
 
     @classmethod
     def read(cls, json: dict[str, Any]) -> Self:
-        """From what `json` wrote."""
+        """Decodes the result of `json`."""
         json["listed"] = [Listed(*server) for server in json["listed"]]
         return cls(**json)
 
     def json(self) -> dict[str, Any]:
-        """For another process."""
+        """Encodes the settings for another process."""
         return asdict(self)
 
     def http(self) -> list[str]:
-        """Addresses of the HTTP API. Raises `ConfigurationError` if they are not known."""
+        """Returns the addresses of the HTTP API. Raises `ConfigurationError` if they are not known."""
         if self.web:
             return [self.web]
         pages = {server.client: server.http for server in self.listed}
-        # A program names HTTP addresses, while STARLING_SERVERS has those of native clients.
+        # Arguments of `connect` are HTTP addresses, but STARLING_SERVERS has the addresses for native clients.
         is_argument = self.origin == ARGUMENT
         found = [pages.get(address) or (address if is_argument or "://" in address else "") for address in self.named or pages]
         if missing := [address for address, http in zip(self.named or pages, found, strict=True) if not http]:
@@ -67,7 +67,7 @@ class Settings:
         return found
 
     def native(self) -> list[tuple[str, str]]:
-        """Addresses for native clients, with their public keys. Raises `ConfigurationError` if a key is missing."""
+        """Returns the addresses for native clients, with their public keys. Raises `ConfigurationError` if a key is missing."""
         keys = {server.client: server.key for server in self.listed}
         found = [(address, keys.get(address, "")) for address in self.named or keys]
         if not self.is_encrypted:
@@ -82,7 +82,7 @@ class Settings:
 
 
 ARGUMENT = "servers of connect"
-# Characters of a public key in Z85.
+# The length of a public key in Z85.
 KEY = 40
 
 
@@ -92,12 +92,12 @@ def find(
     token: str | None = None,
     environment: Mapping[str, str] = os.environ,
 ) -> Settings:
-    """Raises `ConfigurationError` with what to do if something is missing."""
+    """Collects the settings. If one is missing, raises a `ConfigurationError` that says how to set it."""
     sources = Sources(environment, {"servers": ",".join(servers), "client-file": str(client_file or ""), "token": token or ""})
     file, named, web = sources["client-file"], sources["servers"], sources["web"]
     if not (file or named or web):
         raise ConfigurationError(UNKNOWN, "no-cluster")
-    # A client file that is as near, or nearer, brings its own servers.
+    # A client file overrides servers that were set with the same or a lower precedence.
     if file and named and file.rank <= named.rank:
         named = None
     cluster, listed = 0, list[Listed]()
@@ -105,7 +105,7 @@ def find(
         try:
             cluster, listed = read_client_file(file)
         except ConfigurationError:
-            # That of a demo that is gone does not matter to who names other servers.
+            # The client file of a deleted demo does not matter if the user has named other servers.
             if not (named or web):
                 raise
     return Settings(
@@ -121,7 +121,7 @@ def find(
 
 
 def read_client_file(file: Setting) -> tuple[int, list[Listed]]:
-    """The cluster's id and its servers."""
+    """Returns the cluster's id and its servers."""
     path = Path(file.text).expanduser()
     try:
         plan: Any = json.loads(path.read_bytes())
@@ -140,7 +140,7 @@ def read_client_file(file: Setting) -> tuple[int, list[Listed]]:
 
 
 def read_token(sources: Sources) -> str:
-    """Empty: nobody in particular."""
+    """Returns the access token, or an empty string for an anonymous client."""
     token, file = sources["token"], sources["token-file"]
     if file and (not token or file.rank < token.rank):
         try:

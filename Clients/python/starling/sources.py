@@ -1,4 +1,4 @@
-"""Where settings come from, as for the command line: docs/administration/settings.md."""
+"""The sources of settings, which are the same as for the command line. See docs/administration/settings.md."""
 
 import json
 import os
@@ -11,7 +11,7 @@ from .errors import ConfigurationError
 
 
 class Setting(NamedTuple):
-    """A value, how near to the program it was set (0 is nearest), and where."""
+    """A setting's value, the rank of its source (0 has the highest precedence), and the name of its source."""
 
     text: str
     rank: int
@@ -23,7 +23,7 @@ MACHINE = Path("/etc/starling/client.json")
 
 
 class Sources:
-    """Where settings come from, the nearest first."""
+    """The sources of settings, in order of precedence."""
 
     def __init__(self, environment: Mapping[str, str], arguments: Mapping[str, str]) -> None:
         home = environment.get("XDG_CONFIG_HOME", "")
@@ -41,12 +41,12 @@ class Sources:
             ({"client-file": str(MACHINE)} if os.access(MACHINE, os.R_OK) else {}, "{} of this machine"),
         ]
         login = self.saved("login.json")
-        # A token is good at one cluster only.
+        # A saved token is valid only for the cluster that issued it.
         if login and not self["token"] and not self["token-file"] and login.get("servers", "") == self.servers():
             self.layers.append((login, f"{{}} in {self.folder / 'login.json'}"))
 
     def context(self) -> dict[str, str]:
-        """The cluster that is saved, but not a demo that was killed."""
+        """Returns the saved cluster, unless it is a demo that was killed."""
         context = self.saved("context.json")
         try:
             os.kill(int(context.get("pid", os.getpid())), 0)
@@ -57,12 +57,12 @@ class Sources:
         return context
 
     def servers(self) -> str:
-        """Addresses; empty if a client file brings them, for those that are saved may be another cluster's."""
+        """Returns the servers' addresses. Empty if a client file overrides them, because saved addresses may belong to another cluster."""
         file, servers = self["client-file"], self["servers"]
         return servers.text if servers and not (file and file.rank < servers.rank) else ""
 
     def saved(self, name: str) -> dict[str, str]:
-        """What a command saved for this user."""
+        """Reads a file that the command line saved for this user."""
         path = self.folder / name
         try:
             saved = json.loads(path.read_bytes())
@@ -78,19 +78,19 @@ class Sources:
         for rank, (values, origin) in enumerate(self.layers):
             if text := values.get(name):
                 shown = f"STARLING_{name.upper().replace('-', '_')}" if rank == 1 else origin.format(name)
-                # Relative paths in a config file begin at the file.
+                # Relative paths in a config file are relative to that file.
                 if rank == 2 and name.endswith("-file"):
                     text = str(self.config.parent / Path(text).expanduser())
                 return Setting(text, rank, shown)
         return None
 
     def text(self, name: str) -> str:
-        """Empty if it is not set."""
+        """Returns a setting, or an empty string if it is not set."""
         found = self[name]
         return found.text if found else ""
 
     def flag(self, name: str, standard: bool) -> bool:
-        """Yes or no."""
+        """Returns a yes-or-no setting, or `standard` if it is not set."""
         found = self[name]
         if not found:
             return standard
@@ -99,7 +99,7 @@ class Sources:
         return found.text.lower() in ("yes", "true", "on", "1")
 
     def seconds(self, name: str, standard: float) -> float:
-        """A time above 0."""
+        """Returns a positive number of seconds, or `standard` if it is not set."""
         found = self[name]
         try:
             seconds = float(found.text) if found else standard

@@ -1,4 +1,4 @@
-"""Spaces, for `asyncio`: named places with tuples."""
+"""Spaces for the `asyncio` client. A space is a named collection of tuples."""
 
 import asyncio
 import random
@@ -25,10 +25,10 @@ Template = Sequence[object]
 
 
 class Space:
-    """A space. It exists from its first write on.
+    """A named collection of tuples. The first write creates it.
 
-    A template has a field for each of the tuple's: a value, a type such as `str`, a `range`, `ANY`, `prefix(…)`, `regex(…)` or
-    `between(…)`. Time-outs and leases are seconds, and None is for ever. The oldest match comes first.
+    A template has one field for each field of the tuple: a value, a type such as `str`, a `range`, `ANY`, `prefix(…)`, `regex(…)` or
+    `between(…)`. Timeouts and leases are in seconds, and None means forever. Operations find the oldest match first.
     """
 
     def __init__(self, cluster: Cluster, sessions: Sessions, name: str) -> None:
@@ -44,9 +44,10 @@ class Space:
     @overload
     async def write(self, *fields: object, lease: float | None = None, if_absent: Template) -> int | None: ...
     async def write(self, *fields: object, lease: float | None = None, if_absent: Template | None = None) -> int | None:
-        """Writes a tuple and returns its id. - lease: how long it stays unless that is renewed.
+        """Writes a tuple, and returns its id.
 
-        - if_absent: a template. If it matches anything, nothing is written, and the result is None.
+        - lease: the seconds after which the tuple expires, unless it is renewed.
+        - if_absent: a template. If any tuple matches it, nothing is written, and the result is None.
         """
         if if_absent is None:
             return await self._sessions.do(Write(self.name, tuple_json(fields), lease))
@@ -61,15 +62,15 @@ class Space:
         return id if isinstance(id, int) else None
 
     async def write_all(self, tuples: Iterable[Sequence[object]], lease: float | None = None) -> list[int]:
-        """Writes many tuples by few requests: each 1,000 are written as one. Returns their ids."""
+        """Writes many tuples, and returns their ids. Each batch of up to 1,000 is written atomically."""
         return await write_all(self._sessions, [write(self.name, *fields, lease=lease) for fields in tuples], 1000)
 
     async def put(self, *fields: object, instead_of: Template) -> int:
-        """Replaces the oldest match by this tuple, or writes it if nothing matches, as one. Returns its id.
+        """Atomically replaces the oldest match with this tuple, or writes the tuple if nothing matches. Returns its id.
 
             await settings.put("theme", "dark", instead_of=("theme", str))
 
-        What is replaced keeps its id and lease.
+        A replaced tuple keeps its id and lease.
         """
         replacing = transaction(replace(0, *fields), guard=read(self.name, *instead_of))
         done = await self._sessions.do(Transaction([replacing, transaction(write(self.name, *fields))], 0.0))
@@ -90,7 +91,7 @@ class Space:
     @overload
     async def read(self, *template: object, timeout: float | None = 0.0) -> tuple[Any, ...] | None: ...
     async def read(self, *template: object, timeout: float | None = 0.0) -> Any:
-        """The oldest match, which stays; None if nothing matches in time."""
+        """Returns the oldest match without removing it, or None if nothing matches within the timeout."""
         found = await self._cluster.ask(Read(self.name, template_json(template), timeout))
         return found and typed(template, found.fields)
 
@@ -105,12 +106,12 @@ class Space:
     @overload
     def take(self, *template: object, timeout: float | None = 0.0) -> Taking[tuple[Any, ...]]: ...
     def take(self, *template: object, timeout: float | None = 0.0) -> Taking[Any]:
-        """Takes the oldest match to work on it.
+        """Takes the oldest match, and holds it while you work on it.
 
             async with jobs.take("resize", str, range(1, 801), timeout=10) as (_, file, width): ...
 
-        It is gone when the block ends, and back in its place when the block raises or this program dies. If nothing matches in time, the
-        block raises `NoMatch`. `await jobs.take(…)` returns a `Held`, or None.
+        The tuple is removed when the block ends. It returns to its place if the block raises or this program dies. If nothing matches
+        within the timeout, entering the block raises `NoMatch`. `await jobs.take(…)` returns a `Held`, or None.
         """
         operation = Take(self.name, template_json(template), timeout)
 
@@ -136,7 +137,10 @@ class Space:
     @overload
     async def pop(self, *template: object, timeout: float | None = 0.0) -> tuple[Any, ...] | None: ...
     async def pop(self, *template: object, timeout: float | None = 0.0) -> Any:
-        """Takes the oldest match for good; None if nothing matches in time. For work that must not be lost there is `take`."""
+        """Removes and returns the oldest match, or None if nothing matches within the timeout.
+
+        Use `take` for work that must not be lost.
+        """
         held = await self.take(*template, timeout=timeout)
         if held is None:
             return None
@@ -144,59 +148,59 @@ class Space:
         return held.fields
 
     async def count(self, *template: object) -> int:
-        """How many tuples match."""
+        """Returns the number of matching tuples."""
         return await self._cluster.ask(Count(self.name, template_json(template)))
 
     async def read_all(self, *template: object, limit: int = 1000, newest: bool = False, after: int | None = None) -> Page:
-        """A page of matches. - after: the `next` of the page before."""
+        """Returns a page of matches. To get the next page, pass this page's `next` as `after`."""
         return await self._cluster.ask(ReadAll(self.name, template_json(template), limit, newest, after))
 
     async def take_all(self, *template: object, limit: int = 1000, newest: bool = False, after: int | None = None) -> Page:
-        """Takes a page of matches for good, as one."""
+        """Atomically removes and returns a page of matches."""
         return await self._sessions.do(TakeAll(self.name, template_json(template), limit, newest, after))
 
     async def renew(self, id: int, lease: float | None) -> bool:
-        """Gives a tuple a new lease from now on. False: there is no such tuple, or somebody holds it."""
+        """Gives a tuple a new lease, counted from now. Returns False if the tuple does not exist or is held."""
         return await self._sessions.do(Renew(self.name, id, lease))
 
     async def replace(self, id: int, *fields: object) -> bool:
-        """Replaces a tuple, which keeps its id and lease. False: there is no such tuple, or somebody holds it."""
+        """Replaces a tuple's fields, and keeps its id and lease. Returns False if the tuple does not exist or is held."""
         return await self._sessions.do(Replace(self.name, id, tuple_json(fields)))
 
     async def remove(self, id: int) -> tuple[Any, ...] | None:
-        """Takes a tuple by its id, for good. None: there is no such tuple, or somebody holds it."""
+        """Removes and returns the tuple with this id. Returns None if it does not exist or is held."""
         found = await self._sessions.do(Remove(self.name, id))
         return found and found.fields
 
     async def update(self, *template: object, change: Callable[..., Sequence[object]], timeout: float | None = 0.0) -> Any:
-        """Replaces the oldest match by what `change` makes of its fields, and returns that; None if nothing matches in time.
+        """Replaces the oldest match with the result of `change`. Returns the new fields, or None if nothing matches within the timeout.
 
-        `await counters.update("visits", int, change=lambda name, count: (name, count + 1))`
+            await counters.update("visits", int, change=lambda name, count: (name, count + 1))
 
-        If somebody else comes between, `change` is called again.
+        If another client changes the tuple in the meantime, `change` is called again.
         """
         spread = 1
         while (found := await self._cluster.ask(Read(self.name, template_json(template), timeout))) is not None:
-            # In a thread of its own: it may ask this client for something, too.
+            # Call it in another thread, because it may use this client, too.
             new = tuple(await asyncio.to_thread(change, *typed(template, found.fields)))
             alternative = transaction(replace(0, *new), guard=read(self.name, *found.fields))
             began = time.monotonic()
             if await self._sessions.do(Transaction([alternative], 0.0)):
                 return new
-            # Of many who try at once, one succeeds.
+            # Only one of several concurrent updates succeeds, so back off for a random time.
             spread = min(2 * spread, 16)
             await asyncio.sleep(random.uniform(0, spread) * (time.monotonic() - began))
         return None
 
     async def position(self, *template: object) -> str:
-        """The position behind all that was written so far, for `events`."""
+        """Returns the position after all writes so far, to pass to `events`."""
         return await self._cluster.now(self.name, template_json(template))
 
     async def events(self, *template: object, after: str | None = None) -> AsyncGenerator[Event, None]:
-        """What happens to tuples that match, without a gap or a repeat, whichever servers die.
+        """Yields the changes of matching tuples, without gaps or duplicates, even if servers fail.
 
-        - after: the position of the last event that you dealt with, also before a restart; None: from now on. The cluster keeps the last
-          65,536 events. For who comes later this raises `position-gone`.
+        - after: the position of the last event that you processed, also in an earlier run. By default, events start now. The cluster keeps
+          the last 65,536 events; an older position raises `position-gone`.
         """
         json = template_json(template)
         async for event in self._cluster.events(self.name, json, after or await self._cluster.now(self.name, json)):

@@ -1,9 +1,9 @@
-"""Several things as one, or nothing: docs/programming/http.md, "Transactions".
+"""The steps of transactions, which run completely or not at all. See docs/programming/http.md, "Transactions".
 
     from starling import steps
 
-move = steps.transaction(steps.write("doing", steps.bound("file"), lease=60), guard=steps.take("jobs", steps.bind("file", str)))
-done = client.run(move, timeout=10)
+    move = steps.transaction(steps.write("doing", steps.bound("file"), lease=60), guard=steps.take("jobs", steps.bind("file", str)))
+    done = client.run(move, timeout=10)
 """
 
 import datetime
@@ -19,7 +19,7 @@ Alternative = dict[str, Any]
 
 
 def transaction(*steps: Step, guard: Step | None = None) -> Alternative:
-    """All steps are done as one, once the guard, a `take`, `read` or `hold`, finds something; without a guard at once."""
+    """Groups steps that run atomically when the guard (a `take`, `read` or `hold`) matches. Without a guard they run at once."""
     return {"steps": list(steps)} | ({"guard": guard} if guard else {})
 
 
@@ -28,7 +28,9 @@ def write(
 ) -> Step:
     """Writes a tuple.
 
-    - delay: it shows after so many seconds. - at: it shows then, by the cluster's clock; a number is seconds since 1970.
+    - lease: the seconds after which the tuple expires.
+    - delay: the seconds for which the tuple stays hidden.
+    - at: the time, by the cluster's clock, until which the tuple stays hidden. A number means seconds since 1970.
     """
     body: Step = {"space": space, "tuple": tuple_json(fields)}
     if lease is not None and lease != math.inf:
@@ -43,7 +45,7 @@ def write(
 
 
 def hold(space: str, *template: object) -> Step:
-    """A guard that takes the oldest match, and keeps it hidden until the session acknowledges or releases that."""
+    """A guard that takes the oldest match, and keeps it hidden until the session acknowledges or releases it."""
     return {"hold": {"space": space, "template": template_json(template)}}
 
 
@@ -58,7 +60,7 @@ def take_if_any(space: str, *template: object) -> Step:
 
 
 def read(space: str, *template: object) -> Step:
-    """Finds the oldest match and leaves it; fails if there is none."""
+    """Reads the oldest match without removing it; fails if there is none."""
     return {"read": {"space": space, "template": template_json(template)}}
 
 

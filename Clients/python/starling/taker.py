@@ -16,16 +16,16 @@ from .sessions import Sessions
 from .steps import Alternative, Step, bind, bound, hold, id_of, read, take_if_any, transaction, write
 from .templates import ANY
 
-# Seconds after which a worker looks whether a paused queue goes on.
+# Seconds after which a worker checks whether a paused queue was resumed.
 PAUSED = 2.0
-# The places among `alternatives`.
+# Indices into `alternatives`.
 PAUSE, JOBS, TICK = 0, range(1, 5), 5
-# The first of them, for a request that is kept small: it does not wait, so that the rest can be looked for by the next one.
+# The first alternatives, for a request that must stay small. It does not wait, so the next request can look for the others.
 URGENT = slice(4)
 
 
 class Taker:
-    """Of one queue. It also does what its schedules want."""
+    """Takes the jobs of one queue, and runs its schedules when they are due."""
 
     def __init__(self, sessions: Sessions, spaces: Spaces, schedules: Schedules) -> None:
         self.sessions, self.spaces, self.schedules = sessions, spaces, schedules
@@ -34,19 +34,19 @@ class Taker:
         self.known: dict[tuple[bool, bool], list[Alternative]] = {}
 
     def alternatives(self, is_large: bool = False) -> list[Alternative]:
-        """What to look for, in this order. The first is a pause, and the last a schedule that is due.
+        """Returns the alternatives in order of priority. The first matches a pause, and the last a schedule that is due.
 
-        - is_large: whether the next job leaves no room for the steps that begin it. They follow in a request of their own.
+        - is_large: the next job leaves no room for the steps that start it, so they follow in a separate request.
         """
         self.turns += 1
-        # Neither plain jobs nor those with options wait for ever while there are others of the other kind.
+        # Alternate between plain jobs and jobs with options, so that neither kind starves.
         key = (self.turns % 2 == 0, is_large)
         if key not in self.known:
             self.known[key] = self._alternatives(*key)
         return self.known[key]
 
     def beginning(self, id: object, what: object) -> list[Step]:
-        """The steps that begin a job. The first finds a tuple if the job's last worker has died."""
+        """Returns the steps that start a job. The first one finds a tuple if the job's previous worker has died."""
         running = self.spaces.running
         return [take_if_any(running, id, ANY, ANY, ANY), write(running, id, self.worker, what, "", lease=RUNNING)]
 
@@ -57,13 +57,13 @@ class Taker:
             return transaction(*steps, guard=hold(self.spaces.jobs, "job", bind("what", str), *more))
 
         middle = [job("normal", dict), job()] if is_plain_last else [job(), job("normal", dict)]
-        # Its id tells the cluster's time.
+        # The id of this tuple contains the cluster's time.
         now = write(self.spaces.control, "now", lease=1)
         tick = transaction(now, guard=hold(self.spaces.jobs, "tick", int, int))
         return [transaction(guard=read(self.spaces.control, "paused")), job("high", dict), *middle, job("low", dict), tick]
 
     async def take(self, timeout: float | None) -> HeldJob | None:
-        """Waits for a job; None if there is none in time."""
+        """Waits for a job. Returns None if none arrives within the timeout."""
         began = time.monotonic()
         is_large = False
         while True:
@@ -88,7 +88,7 @@ class Taker:
                 await asyncio.sleep(left)
 
     async def begin(self, job: HeldJob) -> None:
-        """Begins a large job, which is held already."""
+        """Starts a large job that is already held."""
         try:
             done = await job.session.do(Transaction([transaction(*self.beginning(job.id, ""))], 0.0))
         except BaseException:
@@ -97,12 +97,12 @@ class Taker:
         job.has_died = bool(done and done.results[1])
 
     async def put_back(self, session: Session, done: Done | None) -> None:
-        """Nobody waits for a job any longer."""
+        """Releases a job that arrived after the caller was cancelled."""
         if held := await self.receive(session, done):
             await held.release()
 
     async def receive(self, session: Session, done: Done | None) -> HeldJob | None:
-        """The job that an answer brought, if it did. The session is the job's then."""
+        """Returns the job in a reply, or None. The job then owns the session."""
         if done and isinstance(found := done.results[0], Found):
             if done.alternative in JOBS:
                 return HeldJob(self.sessions, session, self.spaces, found, has_died=any(done.results[1:2]))

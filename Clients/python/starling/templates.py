@@ -1,4 +1,4 @@
-"""Fields of templates: a value, a type, a range or one of these patterns."""
+"""The fields of templates: a value, a type, a range or one of these patterns."""
 
 from collections.abc import Sequence
 from typing import Any, Generic, Protocol, TypeAlias, TypeVar
@@ -8,7 +8,7 @@ from .values import Symbol, to_json
 T = TypeVar("T")
 T_co = TypeVar("T_co", covariant=True)
 
-# `float` matches whole numbers too: other languages write 5 where they mean 5.0.
+# `float` also matches integers, because other languages write 5 for 5.0.
 TYPES: dict[type, str | None] = {
     object: None,
     bool: "bool",
@@ -24,7 +24,7 @@ TYPES: dict[type, str | None] = {
 
 
 class Pattern(Generic[T_co]):
-    """What a field may be, in the words of docs/programming/tuplespace.md, "Templates"."""
+    """A pattern for one field of a template. See docs/programming/tuplespace.md, "Templates"."""
 
     def __init__(self, json: object) -> None:
         self.json = json
@@ -34,7 +34,7 @@ class Pattern(Generic[T_co]):
 
 
 class Steps(Protocol[T_co]):
-    """A `range`, for type checkers."""
+    """The shape of a `range`, for type checkers."""
 
     @property
     def start(self) -> T_co: ...
@@ -42,18 +42,18 @@ class Steps(Protocol[T_co]):
     def step(self) -> T_co: ...
 
 
-# One field of a template, and the type of what it matches.
+# One field of a template that matches values of type T.
 Field: TypeAlias = type[T] | Pattern[T] | Steps[T] | T
 ANY: Pattern[Any] = Pattern(None)
 
 
 def prefix(text: str) -> Pattern[str]:
-    """Strings that begin so."""
+    """Matches strings that begin with this text."""
     return Pattern({"prefix": text})
 
 
 def regex(expression: str) -> Pattern[str]:
-    """Strings in which the expression is found; docs/formats/tuples.md has its dialect."""
+    """Matches strings that contain the regular expression. docs/formats/tuples.md describes its dialect."""
     return Pattern({"regex": expression})
 
 
@@ -61,22 +61,22 @@ Bound = TypeVar("Bound", int, float, str)
 
 
 def between(lower: Bound, upper: Bound, open: bool = False) -> Pattern[Bound]:
-    """Numbers or strings from `lower` to `upper`; if it is open, without `upper`."""
+    """Matches numbers or strings from `lower` to `upper`. With `open`, `upper` is excluded."""
     return Pattern({"range": [to_json(lower), to_json(upper)], "open": open})
 
 
 def template_json(fields: Sequence[object]) -> list[Any]:
-    """Raises TypeError or ValueError for what is no template."""
+    """Converts a template to JSON. Raises TypeError or ValueError if it is invalid."""
     return [_named(number, field, _field) for number, field in enumerate(fields)]
 
 
 def typed(template: Sequence[object], fields: Sequence[Any]) -> tuple[Any, ...]:
-    """What a template found, in its types: a whole number is a float, too."""
+    """Converts a tuple's fields to the template's types: an integer that matched `float` becomes a float."""
     return tuple(float(value) if field is float else value for field, value in zip(template, fields, strict=True))
 
 
 def tuple_json(fields: Sequence[object]) -> list[Any]:
-    """Raises TypeError or ValueError for what is no tuple."""
+    """Converts a tuple to JSON. Raises TypeError or ValueError if it is invalid."""
     return [_named(number, field, _value) for number, field in enumerate(fields)]
 
 
@@ -113,23 +113,23 @@ def _field(field: object) -> Any:
 
 
 class Variable:
-    """What stands in a transaction for something that it finds."""
+    """A placeholder for a value that an earlier step of the transaction finds."""
 
     def __init__(self, json: object) -> None:
         self.json = json
 
 
 def bind(name: str, type: type = object) -> Pattern[Any]:
-    """Matches as the type does, and keeps what it finds as a variable of the transaction."""
+    """Matches any value of the type, and binds it to a variable of the transaction."""
     kind = TYPES[type]
     return Pattern({"bind": name} | ({"type": kind} if kind else {}))
 
 
 def bound(name: str, plus: int = 0) -> Variable:
-    """The variable that an earlier `bind` made. - plus: for a whole number, so much more."""
+    """Refers to the variable of an earlier `bind`. For an integer, `plus` is added to it."""
     return Variable({"formal": name} | ({"plus": plus} if plus else {}))
 
 
 def id_of(step: int) -> Variable:
-    """The id of the tuple that the step found or wrote; the guard is step 0."""
+    """Refers to the id of the tuple that a step found or wrote. The guard is step 0."""
     return Variable({"id-of": step})

@@ -1,4 +1,4 @@
-"""SIGTERM lets workers finish the jobs at hand."""
+"""Lets workers finish their running jobs after SIGTERM."""
 
 import contextlib
 import signal
@@ -8,7 +8,7 @@ from typing import Any
 
 
 class Termination:
-    """Of this program."""
+    """Delays this program's reaction to SIGTERM."""
 
     def __init__(self) -> None:
         self.stops: dict[object, Callable[[], object]] = {}
@@ -16,9 +16,10 @@ class Termination:
 
     @contextlib.contextmanager
     def later(self, stop: Callable[[], object]) -> Iterator[None]:
-        """In the block the first SIGTERM calls `stop`. It takes its usual effect when the last such block ends; a second one does at once.
+        """Inside the block, the first SIGTERM calls `stop`, and ends the program only when the last such block ends.
 
-        Nothing changes in programs with a handler of their own, and outside of the main thread, where there are no handlers.
+        A second SIGTERM ends it at once. This does nothing if the program has its own handler, or outside the main thread, which alone can
+        install handlers.
         """
         is_ours = signal.getsignal(signal.SIGTERM) in (signal.SIG_DFL, self.handle)
         if not is_ours or threading.current_thread() is not threading.main_thread():
@@ -37,7 +38,7 @@ class Termination:
                     signal.raise_signal(signal.SIGTERM)
 
     def handle(self, number: int, _: Any) -> None:
-        """The first SIGTERM."""
+        """Handles the first SIGTERM."""
         self.was_told = True
         signal.signal(number, signal.SIG_DFL)
         for stop in [*self.stops.values()]:

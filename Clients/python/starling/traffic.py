@@ -22,7 +22,7 @@ class Traffic(NamedTuple):
 
 
 def measure(descriptors: list[int]) -> dict[int, Traffic]:
-    """The counters of those connections that are still open."""
+    """Returns the counters of the connections that are still open."""
     found: dict[int, Traffic] = {}
     if sys.platform == "linux":
         for descriptor in descriptors:

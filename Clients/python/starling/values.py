@@ -1,4 +1,4 @@
-"""Fields of tuples, as Python has them and as JSON writes them: docs/programming/tuplespace.md, "Values"."""
+"""Converts the fields of tuples between Python and JSON. See docs/programming/tuplespace.md, "Values"."""
 
 import math
 from base64 import b64decode, b64encode
@@ -8,7 +8,7 @@ Value: TypeAlias = bool | int | float | str | bytes | list[Any] | dict[str, Any]
 
 
 class Symbol(str):
-    """A word that equals no string."""
+    """A symbol, as in Ruby. In a tuple, it never matches a string with the same text."""
 
     __slots__ = ()
 
@@ -17,7 +17,7 @@ class Symbol(str):
 
 
 def to_json(value: object) -> Any:
-    """Raises TypeError or ValueError for what no field can hold."""
+    """Converts a field to JSON. Raises TypeError or ValueError if a tuple cannot hold the value."""
     match value:
         case None | bool():
             return value
@@ -49,7 +49,7 @@ def to_json(value: object) -> Any:
 
 
 def from_json(json: Any) -> Any:
-    """The value that a server wrote."""
+    """Converts a field from the JSON that a server sent."""
     if isinstance(json, list):
         return [from_json(item) for item in json]
     if not isinstance(json, dict):

@@ -15,21 +15,21 @@ from .server import Contact, Server
 
 Result = TypeVar("Result")
 COMPACT = json.JSONEncoder(allow_nan=False, ensure_ascii=False, separators=(",", ":"))
-# How many connections are kept for later requests, so that many threads or tasks need no new ones.
+# The maximum number of idle connections that are kept for later requests.
 IDLE = 64
-# Seconds without a word after which an event stream is given up. Servers write something every 15. /livez does not show that the stream's
-# server is gone if a proxy lets another one answer.
+# Seconds of silence after which an event stream is closed. Servers send something every 15 seconds. /livez cannot show that the stream's
+# server is gone if a proxy lets another server answer.
 SILENCE = 20.0
 
 
 def web_server(text: str, token: str) -> Server | Name:
-    """The server at an address. Raises ValueError if the text is no address."""
+    """Returns the server at an address. Raises ValueError if the address is invalid."""
     address = Address.read(text)
     return server_at(address.host, str(address), lambda ip: WebServer(address, ip, token))
 
 
 class WebServer:
-    """Keeps connections for the next requests. What goes wrong here and may go well at another server raises `Unreachable`."""
+    """One server, with a pool of connections. Its methods raise `Unreachable` for failures that another server may not have."""
 
     def __init__(self, address: Address, ip: str, token: str) -> None:
         self.address, self.ip = address, ip
@@ -42,7 +42,7 @@ class WebServer:
         return str(self.address)
 
     def is_avoided(self) -> bool:
-        """Whether it has fallen silent, and has not answered since."""
+        """Whether the server has fallen silent, and has not answered since."""
         return self.liveness.is_avoided()
 
     async def connect(self) -> None:
@@ -50,11 +50,11 @@ class WebServer:
         self.idle.append(await self.connection())
 
     async def prove(self) -> None:
-        """Asks for a sign of life."""
+        """Probes whether the server is alive."""
         await self.exchange(self.reuse() or await Exchange.open(self.address, self.ip), "GET", "/livez", {}, b"")
 
     async def ask(self, operation: Operation[Result], place: Place | None = None) -> Result:
-        """Asks once. Raises `StarlingError` for what the server refuses."""
+        """Sends the operation once. Raises `StarlingError` if the server refuses it."""
         method, path, body = routes.request(operation, place.session if place else 0)
         headers = self.headers
         if place:
@@ -72,7 +72,7 @@ class WebServer:
         raise StarlingError(answer["code"], answer["error"], response.retry_after)
 
     async def send(self, method: str, path: str, headers: dict[str, str], body: bytes) -> tuple[Response, dict[str, Any]]:
-        """The answer and its JSON."""
+        """Sends a request, and returns the response with its decoded JSON."""
         response, text = await self.liveness.during(self.exchange(await self.connection(), method, path, headers, body))
         self.liveness.answered()
         try:
@@ -80,12 +80,12 @@ class WebServer:
         except ValueError:
             answer = None
         if not isinstance(answer, dict):
-            # A proxy that waits no longer says so in words of its own.
+            # A proxy that times out sends its own error page.
             raise foreign(response, refused=response.status < 500)
         return response, answer
 
     async def exchange(self, exchange: Exchange, method: str, path: str, headers: dict[str, str], body: bytes) -> tuple[Response, bytes]:
-        """The answer as it is."""
+        """Sends a request, and returns the response with its raw body."""
         self.busy.add(exchange)
         try:
             response = await exchange.ask(method, path, headers, body)
@@ -102,7 +102,7 @@ class WebServer:
         return response, text
 
     async def connection(self) -> Exchange:
-        """An idle one, or else a new one."""
+        """Returns an idle connection, or opens a new one."""
         if exchange := self.reuse():
             return exchange
         return await self.liveness.during(Exchange.open(self.address, self.ip), reached=False)
@@ -116,7 +116,7 @@ class WebServer:
         return None
 
     async def events(self, space: str, template: Fields, after: str) -> AsyncIterator[Event | str]:
-        """Events behind a position, and now and then only the position that is reached."""
+        """Yields the events after a position. From time to time it yields only the position that the stream has reached."""
         exchange = await self.connection()
         self.busy.add(exchange)
         try:
@@ -145,29 +145,32 @@ class WebServer:
             exchange.close()
 
     async def neighbours(self) -> list[Contact]:
-        """None if this address is not the server's own: nobody knows how to reach the others then."""
+        """Returns the cluster's servers.
+
+        Returns none if this address is not the server's own, because the others may then be unreachable.
+        """
         answer = (await self.send("GET", "/v1/cluster", self.headers, b""))[1]
         pages = [member["http"] for member in answer.get("members", [])]
         scheme = "https" if self.address.is_secure else "http"
         return [Contact(f"{scheme}://{page}") for page in pages if page] if self.address.authority in pages else []
 
     def restart(self) -> None:
-        """Works in another event loop from now on, where the old connections are of no use."""
+        """Forgets the connections of the previous event loop, which the new one cannot use."""
         self.idle, self.busy = [], set()
         self.liveness.restart()
 
     def disconnect(self) -> None:
-        """Ends all idle connections."""
+        """Closes all idle connections."""
         while self.idle:
             self.idle.pop().close()
 
     async def close(self) -> None:
-        """Ends all idle connections, and checks no more whether the server lives."""
+        """Closes all idle connections, and stops probing the server."""
         self.liveness.close()
         self.disconnect()
 
 
 def foreign(response: Response, refused: bool = False) -> Unreachable:
-    """The problem with an answer that comes from a proxy or another program."""
+    """Returns the error for a response that comes from a proxy or another program."""
     seconds = response.retry_after or None
     return Unreachable(f"it answers {response.status}, and not as a Starling server does", refused and not seconds, retry_after=seconds)

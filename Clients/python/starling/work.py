@@ -1,4 +1,4 @@
-"""Does the jobs of a queue."""
+"""Runs the jobs of a queue."""
 
 import asyncio
 import math
@@ -13,18 +13,18 @@ from .held_job import HeldJob
 from .jobs import check_attempts, check_seconds, text
 from .taker import URGENT, Taker
 
-# Characters of a result up to which the next job is taken by the same request: that repeats the result for each kind of job.
+# The maximum length of a result whose request also takes the next job. That request repeats the result for each kind of job.
 SMALL = 4096
-# Seconds by which a job that failed may come again later than it should.
+# Seconds by which a failed job may return later than planned.
 LATE = 0.2
-# Seconds for which a function that was interrupted may clean up before its job returns.
+# Seconds for which an interrupted function may clean up before its job is released.
 CLEANING = 3.0
 
 
 class Function(Protocol):
-    """Makes the result of a job. It ends soon after it is cancelled, and then does nothing more."""
+    """Computes the result of a job. It must end soon after it is cancelled."""
 
-    # Whether it wants to know more than the job's text.
+    # Whether the function takes a `CurrentJob` in addition to the job's text.
     wants_job: bool
 
     def __call__(self, what: str, job: CurrentJob | None) -> Coroutine[Any, Any, object]: ...
@@ -32,7 +32,7 @@ class Function(Protocol):
 
 @dataclass
 class Rules:
-    """How a worker works."""
+    """The options of `Queue.work`."""
 
     timeout: float | None
     attempts: int | None
@@ -41,7 +41,7 @@ class Rules:
     keep: float | None
 
     def __post_init__(self) -> None:
-        """Raises ValueError."""
+        """Raises ValueError for invalid options."""
         check_attempts(self.attempts)
         check_seconds("limit", self.limit)
         check_seconds("keep", self.keep)
@@ -50,24 +50,24 @@ class Rules:
 
 
 class Work:
-    """Takes jobs and does them, some at a time, until none comes or it is stopped."""
+    """Takes and runs jobs, several at a time, until none arrives or it is stopped."""
 
     def __init__(self, taker: Taker, function: Function, rules: Rules) -> None:
         self.taker, self.function, self.rules = taker, function, rules
         self.done = self.busy = 0
-        # Until when a job that has failed comes again.
+        # The time by which all failed jobs will have returned for their retry.
         self.returning = 0.0
         self.stopping = asyncio.Event()
         self.error: Exception | None = None
 
     def stop(self) -> None:
-        """Takes no other job, and ends after those at hand."""
+        """Stops taking jobs. `run` returns after the running ones."""
         self.stopping.set()
 
     async def run(self) -> int:
-        """Returns how many results it made. Raises what a job raised, if attempts are not limited."""
+        """Returns the number of stored results. Without a limit on attempts, raises the first exception of a job."""
         self.taker.sessions.settle()
-        # A job may be a long call in C.
+        # Start the heartbeat process now, because a job may block this one in a long call in C.
         self.taker.sessions.heartbeat.start()
         slots = [asyncio.create_task(self.slot()) for _ in range(self.rules.concurrency)]
         try:
@@ -84,7 +84,7 @@ class Work:
         return self.done
 
     async def slot(self) -> None:
-        """Does one job after the other."""
+        """Runs one job after another."""
         held = None
         try:
             while held := held or await self.next():
@@ -94,26 +94,26 @@ class Work:
                 try:
                     held = await self.do(held)
                 except BaseException:
-                    # Nothing happens if that has ended.
+                    # This does nothing if the job has already ended.
                     self.put_back(held)
                     raise
                 finally:
                     self.busy -= 1
         except Exception as error:
-            # The others finish what they are at.
+            # The other slots finish their running jobs.
             self.error = self.error or error
             self.stop()
 
     def put_back(self, held: HeldJob | None) -> None:
-        """Returns a job, and does not wait for that."""
+        """Releases a job in the background."""
         if held:
             self.taker.sessions.go_on(held.release())
 
     async def next(self) -> HeldJob | None:
-        """Waits for a job; None if the work is over."""
+        """Waits for a job. Returns None if the work is over."""
         while not self.stopping.is_set():
             timeout = math.inf if self.rules.timeout is None else self.rules.timeout
-            # While others work or rest, there may be more to do when they fail.
+            # Keep waiting while jobs are running or awaiting a retry, because they may return to the queue.
             timeout = max(timeout, self.returning - time.monotonic(), 1.0 if self.busy else 0.0)
             taking, stopping = asyncio.create_task(self.taker.take(timeout)), asyncio.create_task(self.stopping.wait())
             try:
@@ -132,7 +132,7 @@ class Work:
         return None
 
     async def do(self, held: HeldJob) -> HeldJob | None:
-        """Returns the next job, if that came at once."""
+        """Runs a job. Returns the next job if the same request has taken one."""
         attempts = held.job.attempts or self.rules.attempts
         if held.has_died and attempts and await held.count_death(attempts):
             return None
@@ -152,7 +152,7 @@ class Work:
                 job.is_late = True
             running.cancel()
             await self.fail(held, TimeoutError(f"it took longer than its limit of {limit:g} s"), attempts)
-            # The function may be one that cannot be ended.
+            # The function may ignore the cancellation.
             await asyncio.wait({running})
             return None
         if running.cancelled():
@@ -164,7 +164,7 @@ class Work:
         return await self.store(held, running.result(), attempts)
 
     async def fail(self, held: HeldJob, error: Exception, attempts: int | None) -> None:
-        """Counts the failure, or raises it."""
+        """Counts the failed attempt. Without a limit on attempts, releases the job and raises the error."""
         if attempts is None:
             await held.release()
             raise error
@@ -172,7 +172,7 @@ class Work:
             self.returning = max(self.returning, time.monotonic() + pause + LATE)
 
     async def store(self, held: HeldJob, result: object, attempts: int | None) -> HeldJob | None:
-        """Ends the job. Returns the next one, if that came at once."""
+        """Stores the result, and ends the job. Returns the next job if the same request has taken one."""
         try:
             if self.stopping.is_set() or not isinstance(result, str) or len(result) > SMALL:
                 self.done += await held.store(result, self.rules.keep)
@@ -183,10 +183,10 @@ class Work:
             return following
         except (StarlingError, TypeError, ValueError) as error:
             if not held.is_over:
-                # It is no result that can be stored.
+                # The result cannot be stored.
                 await self.fail(held, error, attempts)
                 return None
-            # Another has the job by now, or it was given up.
+            # Another worker has the job by now, or the job was marked as failed.
             if isinstance(error, StarlingError) and (error.code == "session-expired" or (error.is_final and attempts)):
                 return None
             raise

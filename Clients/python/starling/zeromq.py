@@ -1,4 +1,4 @@
-"""One server over ZeroMQ: docs/formats/client-protocol.md. Needs pyzmq."""
+"""One server over ZeroMQ. See docs/formats/client-protocol.md. This module needs pyzmq."""
 
 import asyncio
 import os
@@ -50,13 +50,13 @@ class Contexts(dict[int, "zmq.asyncio.Context"]):
 
 
 def native_server(contexts: Contexts, contact: Contact, token: str, cluster: int) -> Server | Name:
-    """The server at an address of the form HOST:PORT."""
+    """Returns the server at an address of the form HOST:PORT."""
     host = contact.address.rpartition(":")[0].strip("[]")
     return server_at(host, contact.address, lambda ip: NativeServer(contexts, contact, ip, token, cluster))
 
 
 class NativeServer:
-    """Keeps one connection for everything. Without a key in the contact, it does not encrypt."""
+    """One server, with one connection for all requests. The connection is encrypted only if the contact has a key."""
 
     def __init__(self, contexts: Contexts, contact: Contact, ip: str, token: str, cluster: int) -> None:
         self.contexts, (self.address, self.key) = contexts, contact
@@ -69,11 +69,11 @@ class NativeServer:
         return self.address
 
     def is_avoided(self) -> bool:
-        """Whether it has fallen silent, and has not answered since."""
+        """Whether the server has fallen silent, and has not answered since."""
         return self.liveness.is_avoided()
 
     def standing(self) -> "Link | None":
-        """The connection, if it is open."""
+        """Returns the connection if it is open, and otherwise None."""
         if self.link and self.link.done() and not self.link.cancelled() and not self.link.exception() and not self.link.result().end:
             return self.link.result()
         return None
@@ -83,20 +83,20 @@ class NativeServer:
         await self.connection()
 
     async def connection(self) -> "Link":
-        """The one that stands, or else a new one."""
+        """Returns the open connection, or opens a new one."""
         if link := self.standing():
             return link
         return await self.liveness.during(self.opening(), reached=False)
 
     def opening(self) -> "asyncio.Future[Link]":
-        """The next connection. It continues to open when requests move on, because the link may only be slow."""
+        """Returns the connection that is being opened. It continues to open when requests move on, because the link may only be slow."""
         if self.link is None or self.link.done():
             self.link = asyncio.create_task(self.open())
             self.link.add_done_callback(lambda done: done.cancelled() or done.exception())
         return asyncio.shield(self.link)
 
     async def open(self) -> "Link":
-        """Raises `Unreachable` without a welcome within some seconds."""
+        """Opens a connection. Raises `Unreachable` if the server's welcome does not arrive in time."""
         link = Link(self.contexts[os.getpid()], self.endpoint, self.key, self.hello, self.liveness)
         try:
             async with asyncio.timeout(CONNECTING):
@@ -109,7 +109,7 @@ class NativeServer:
         return link
 
     async def prove(self) -> None:
-        """A pong; or a new connection, when something long is on its way in ours."""
+        """Probes the server with a ping. Also tries a new connection, because a large message may delay the pong."""
         if not (link := self.standing()):
             await self.opening()
             return
@@ -128,7 +128,7 @@ class NativeServer:
         (await self.open()).close()
 
     async def ask(self, operation: Operation[Result], place: Place | None = None) -> Result:
-        """Asks once. Raises `StarlingError` for what the server refuses."""
+        """Sends the operation once. Raises `StarlingError` if the server refuses it."""
         kind, payload, result = request(operation, place)
         link = await self.connection()
         position, reply = await self.liveness.during(link.ask(kind, payload))
@@ -137,7 +137,7 @@ class NativeServer:
         return answer if result is None else result  # type: ignore[return-value]
 
     async def events(self, space: str, template: Fields, after: str) -> AsyncIterator[Event | str]:
-        """Events behind a position, and now and then only the position that is reached."""
+        """Yields the events after a position. From time to time it yields only the position that the stream has reached."""
         index, ordinal = map(int, after.split("."))
         payload = text(space) + b"\1" + binary.Expressions().template(template) + b"\1" + varint(index) + varint(ordinal)
         link = await self.connection()
@@ -157,30 +157,30 @@ class NativeServer:
             link.cancel(id)
 
     async def neighbours(self) -> list[Contact]:
-        """As it told in its welcome."""
+        """Returns the servers that this server listed in its welcome."""
         members = await (await self.connection()).welcome
-        # A key that is missing must not become "no encryption".
+        # A missing key must not turn encryption off.
         return [Contact(address, key) for address, key in members if bool(key) == bool(self.key)]
 
     def restart(self) -> None:
-        """Works in another event loop from now on, where the old connection is of no use."""
+        """Forgets the connection of the previous event loop, which the new one cannot use."""
         self.link = None
         self.liveness.restart()
 
     def disconnect(self) -> None:
-        """Ends the connection with its unsent requests, which would compete with their next attempts."""
+        """Closes the connection and drops its unsent requests, which would compete with their retries."""
         if link := self.standing():
             link.break_off(Unreachable("it has fallen silent"))
 
     async def close(self) -> None:
-        """Ends the connection."""
+        """Closes the connection."""
         self.liveness.close()
         if link := self.standing():
             link.close()
 
 
 def request(operation: Operation[Any], place: Place | None) -> tuple[int, bytes, int | None]:
-    """Kind and payload, and the result if the server does not say it."""
+    """Returns the request's kind and payload, and its result if the reply will not contain it."""
     match operation:
         case KeepAlive(session):
             return KEEP_ALIVE, u64(session), None
@@ -191,7 +191,7 @@ def request(operation: Operation[Any], place: Place | None) -> tuple[int, bytes,
             return COMMAND, u64(session) + u64(1) + b"\0\0" + binary.operation(operation), session
         case Acknowledge(session) | EndSession(session):
             below = operation.sequence + 1 if isinstance(operation, Acknowledge) else 0
-            # Of these nothing is remembered: any number that no command has will do.
+            # The session does not remember these commands, so any unused sequence number works.
             return (
                 COMMAND,
                 u64(session) + u64(random.randrange(1 << 63, 1 << 64)) + varint(below) + b"\0" + binary.operation(operation),
@@ -202,7 +202,7 @@ def request(operation: Operation[Any], place: Place | None) -> tuple[int, bytes,
 
 
 def members(welcome: Reader) -> list[tuple[str, str]]:
-    """Addresses and public keys."""
+    """Decodes the addresses and public keys of the servers in a welcome."""
     welcome.skip(33)
     found = []
     for _ in range(welcome.varint()):
@@ -215,12 +215,12 @@ Answer = tuple[int, str, Reader]
 
 
 class Link:
-    """One connection. It does not connect again by itself."""
+    """One connection. It does not reconnect by itself."""
 
     def __init__(self, context: "zmq.asyncio.Context", address: str, key: str, hello: bytes, liveness: Liveness) -> None:
         self.liveness = liveness
         self.end: Exception | None = None
-        # The TCP connection, as soon as it exists.
+        # The descriptor of the TCP connection, as soon as it exists.
         self.descriptors: list[int] = []
         self.ids = 0
         self.answers: dict[int, asyncio.Queue[Answer | None]] = {}
@@ -230,7 +230,7 @@ class Link:
         self.socket.linger = 0
         self.socket.ipv6 = address.startswith("[")
         self.socket.setsockopt(zmq.RECONNECT_IVL, -1)
-        # Who acknowledges nothing for three seconds is gone.
+        # Drop the connection if the server acknowledges no data for three seconds.
         self.socket.setsockopt(zmq.TCP_MAXRT, 3000)
         if key:
             self.socket.curve_publickey, self.socket.curve_secretkey = zmq.curve_keypair()
@@ -241,7 +241,7 @@ class Link:
         self.tasks = [asyncio.create_task(self.receive()), asyncio.create_task(self.watch())]
 
     async def ask(self, kind: int, payload: bytes) -> tuple[str, Reader]:
-        """Position and reply. Raises `Unreachable` if the connection breaks."""
+        """Sends a request, and returns its position and reply. Raises `Unreachable` if the connection breaks."""
         id, answers = self.send(kind, payload)
         try:
             _, position, reply = await self.next(answers)
@@ -250,7 +250,7 @@ class Link:
             del self.answers[id]
 
     def send(self, kind: int, payload: bytes) -> "tuple[int, asyncio.Queue[Answer | None]]":
-        """The request's number, and where its answers come."""
+        """Sends a request. Returns its id, and the queue that receives its responses."""
         self.ids += 1
         answers: asyncio.Queue[Answer | None] = asyncio.Queue()
         self.answers[self.ids] = answers
@@ -261,7 +261,7 @@ class Link:
         return self.ids, answers
 
     async def next(self, answers: "asyncio.Queue[Answer | None]") -> Answer:
-        """The next answer."""
+        """Waits for the next response in the queue."""
         answer = await answers.get()
         if answer is None:
             raise self.end or Unreachable("the connection was closed")
@@ -275,7 +275,7 @@ class Link:
             self.socket.send(b"\2" + varint(self.ids) + b"\3" + sized(varint(id)))
 
     async def ping(self) -> None:
-        """Returns when the pong is there."""
+        """Sends a ping, and waits for the pong."""
         number = random.getrandbits(64)
         self.pongs[number] = asyncio.get_running_loop().create_future()
         try:
@@ -285,7 +285,7 @@ class Link:
             del self.pongs[number]
 
     async def receive(self) -> None:
-        """Hands out what arrives."""
+        """Dispatches incoming frames to their requests."""
         while True:
             frame = Reader(await self.socket.recv())
             self.liveness.hears()
@@ -302,7 +302,7 @@ class Link:
                     answers.put_nowait((answer, position, Reader(payload)))
 
     async def watch(self) -> None:
-        """Notices when the connection breaks, and why."""
+        """Detects when the connection breaks, and why."""
         while True:
             news = (await self.monitor.recv_multipart())[0]
             event, value = struct.unpack_from("=HI", news)
@@ -316,7 +316,7 @@ class Link:
                 )
 
     def break_off(self, reason: Exception) -> None:
-        """Tells all who wait."""
+        """Fails all waiting requests, and closes the connection."""
         self.end = self.end or reason
         if not self.welcome.done():
             self.welcome.set_exception(reason)
@@ -325,7 +325,7 @@ class Link:
         self.close()
 
     def close(self) -> None:
-        """At once."""
+        """Closes the connection at once."""
         self.end = self.end or StarlingError("closed", "the client was closed")
         for task in self.tasks:
             task.cancel()
