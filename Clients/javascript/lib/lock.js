@@ -112,7 +112,7 @@ export class Lock {
             return true;
         } catch (error) {
             // The write may have succeeded, and then no caller would ever release the lock.
-            this.#store.tidy(async (closing) => {
+            this.#store.cleanUp(async (closing) => {
                 const written = await writing;
                 if (written) await this.#remove(written.id, closing);
             });
@@ -138,7 +138,7 @@ export class Lock {
         onAbort(lease.signal, () => {
             forget();
             // The tuple is no longer renewed, but its lease may be long.
-            if (!holding.isReleased) this.#store.tidy((closing) => this.#remove(token, closing));
+            if (!holding.isReleased) this.#store.cleanUp((closing) => this.#remove(token, closing));
         });
     }
 
@@ -169,7 +169,7 @@ export class Lock {
             return (await this.#locks.remove(holding.token)) && wasHeld;
         } catch (error) {
             // Otherwise the lock would stay held until its lease ends.
-            this.#store.tidy((closing) => this.#remove(holding.token, closing, error));
+            this.#store.cleanUp((closing) => this.#remove(holding.token, closing, error));
             throw error;
         }
     }

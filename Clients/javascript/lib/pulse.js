@@ -4,8 +4,8 @@ import { later, now, since } from "./clock.js";
 /** Seconds without a response until the client probes a server. A browser has only six connections to a server without HTTP/2. */
 const QUIET = isNode ? 0.5 : 2;
 /** The timeout of a probe, in seconds. After that the server counts as silent. A server that is known to be slow gets longer. */
-const PATIENCE = isNode ? 0.6 : 3;
-const LONGEST_PATIENCE = 5;
+const PROBE_TIMEOUT = isNode ? 0.6 : 3;
+const LONGEST_PROBE_TIMEOUT = 5;
 /** Bytes per second on the slowest supported link: half of 500 kbit/s. */
 const SLOW_LINK = 30_000;
 /** A probe may be queued after large requests, so they extend its timeout up to this many seconds. Clients must leave a dead server within 5. */
@@ -15,7 +15,7 @@ const WHILE_SENDING = 3;
 export class Pulse {
     #ask;
     #heard = now();
-    #patience = PATIENCE;
+    #probeTimeout = PROBE_TIMEOUT;
     #isSilent = false;
     /** The start time of the unanswered probe. */
     #asked = /** @type {import("./clock.js").Moment | undefined} */ (undefined);
@@ -73,7 +73,7 @@ export class Pulse {
         const isLate = since(this.#looked) > QUIET;
         this.#looked = now();
         if (isLate) this.#asked &&= now();
-        else if (this.#asked && since(this.#asked) > Math.max(this.#patience, Math.min(this.sendingTime, WHILE_SENDING))) this.#missed(this.#asked);
+        else if (this.#asked && since(this.#asked) > Math.max(this.#probeTimeout, Math.min(this.sendingTime, WHILE_SENDING))) this.#missed(this.#asked);
         else if (since(this.#heard) > QUIET) this.#question();
     }
 
@@ -81,11 +81,11 @@ export class Pulse {
         if (this.#asked) return;
         const began = (this.#asked = now());
         const stop = new AbortController();
-        const end = later(LONGEST_PATIENCE, () => stop.abort(), { mayEnd: true });
+        const end = later(LONGEST_PROBE_TIMEOUT, () => stop.abort(), { mayEnd: true });
         this.#ask(stop.signal)
             .then(
                 () => {
-                    this.#patience = Math.min(Math.max(PATIENCE, 3 * since(began)), LONGEST_PATIENCE);
+                    this.#probeTimeout = Math.min(Math.max(PROBE_TIMEOUT, 3 * since(began)), LONGEST_PROBE_TIMEOUT);
                     this.heard();
                 },
                 () => this.#missed(began),

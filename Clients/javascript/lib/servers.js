@@ -8,7 +8,7 @@ import { Keeper } from "./keeper.js";
 import { Machines } from "./machines.js";
 import { isLater, PASSING, read, said } from "./replies.js";
 import { texts } from "./signals.js";
-import { Turns } from "./turns.js";
+import { Semaphore } from "./semaphore.js";
 
 /** Seconds without a response after which the client tries another server. They double each time, because the server or the link may be slow. */
 const ATTEMPT = 5;
@@ -43,8 +43,8 @@ const UNREACHABLE = isNode
 /** The servers of a cluster. A request goes to one after another until it gets a final response, so it must be safe to repeat. */
 export class Servers {
     #position = "";
-    #waiting = new Turns(WAITING);
-    #working = new Turns(WORKING);
+    #waiting = new Semaphore(WAITING);
+    #working = new Semaphore(WORKING);
 
     /**
      * @param {string[]} addresses such as `http://127.0.0.1:7480`

@@ -20,7 +20,7 @@ export class Store {
     #idle = /** @type {Session[]} */ ([]);
     #busy = /** @type {Set<Session>} */ (new Set());
     /** Cleanup that continues in the background after its caller has stopped waiting. */
-    #tidying = /** @type {Set<Promise<unknown>>} */ (new Set());
+    #cleanups = /** @type {Set<Promise<unknown>>} */ (new Set());
     #closing = new AbortController();
     /** The functions that `close` must call. */
     #atClose = /** @type {Set<() => Promise<unknown>>} */ (new Set());
@@ -155,7 +155,7 @@ export class Store {
      */
     discard(session, _held) {
         // If this fails, the session soon expires.
-        if (this.#busy.delete(session)) this.tidy(() => session.end());
+        if (this.#busy.delete(session)) this.cleanUp(() => session.end());
     }
 
     /** @param {AbortSignal} [signal] */
@@ -167,11 +167,11 @@ export class Store {
      * Runs cleanup in the background. `close` waits a while for it.
      * @param {(signal: AbortSignal) => Promise<unknown>} work
      */
-    tidy(work) {
+    cleanUp(work) {
         const done = work(this.#closing.signal)
             .catch(() => {})
-            .finally(() => this.#tidying.delete(done));
-        this.#tidying.add(done);
+            .finally(() => this.#cleanups.delete(done));
+        this.#cleanups.add(done);
     }
 
     /**
@@ -179,7 +179,7 @@ export class Store {
      * @param {number} seconds the maximum
      */
     async settle(seconds = 2) {
-        const [done, late] = [Promise.all(this.#tidying), new AbortController()];
+        const [done, late] = [Promise.all(this.#cleanups), new AbortController()];
         await Promise.race([done, pause(seconds, late.signal).catch(() => {})]);
         late.abort();
     }
@@ -236,7 +236,7 @@ export class SessionStore extends Store {
      * @param {number} [held]
      */
     discard(session, held) {
-        this.tidy(() => session.withdraw(held));
+        this.cleanUp(() => session.withdraw(held));
     }
 
     async close() {

@@ -96,7 +96,7 @@ test("a job's time limit ends it, also if the timer fires a moment early", () =>
 test("Node runs on while somebody waits for the end of what is tidied up", () => {
     const program = `import { Store } from ${JSON.stringify(new URL("../lib/store.js", import.meta.url))};
         const store = new Store({}, 30);
-        store.tidy(() => new Promise(() => {}));
+        store.cleanUp(() => new Promise(() => {}));
         await store.settle(0.1);`;
     assert.equal(spawnSync(process.execPath, ["--input-type=module", "-e", program]).status, 0);
 });

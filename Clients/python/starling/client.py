@@ -112,7 +112,7 @@ def connect(
         raise ConfigurationError(f"session_timeout is 1 to 3600 seconds, and not {session_timeout:g}")
     if timeout is not None and timeout <= 0:
         raise ConfigurationError(f"timeout is more than 0 seconds, and not {timeout:g}")
-    return make_client(replace(settings, patience=timeout or settings.patience), transport, session_timeout)
+    return make_client(replace(settings, request_timeout=timeout or settings.request_timeout), transport, session_timeout)
 
 
 def make_client(settings: Settings, transport: Transport, session_timeout: float) -> Client:
@@ -121,7 +121,7 @@ def make_client(settings: Settings, transport: Transport, session_timeout: float
         raise ConfigurationError(f"transport is 'http' or 'zeromq', and not {transport!r}")
     make = web_servers(settings) if transport == "http" else native_servers(settings)
     contacts = map(Contact, settings.http()) if transport == "http" else map(Contact._make, settings.native())
-    cluster = Cluster([*map(make, contacts)], settings.token, settings.patience)
+    cluster = Cluster([*map(make, contacts)], settings.token, settings.request_timeout)
     heartbeat = Heartbeat({"settings": settings.json(), "transport": transport, "seconds": session_timeout})
 
     def learned(contacts: Sequence[Contact]) -> None:

@@ -25,10 +25,10 @@ STEADY = 2.0
 class Cluster:
     """The servers of one cluster. Any of them can serve any request."""
 
-    def __init__(self, servers: Sequence[Server | Name], token: str, patience: float) -> None:
+    def __init__(self, servers: Sequence[Server | Name], token: str, request_timeout: float) -> None:
         self.servers = [*servers]
         self.token = token
-        self.patience = patience
+        self.request_timeout = request_timeout
         # A random start spreads the clients over all servers.
         self.turn = random.randrange(len(servers))
         self.learning: asyncio.Task[None] | None = None
@@ -60,7 +60,7 @@ class Cluster:
         """
         self.settle()
         began = time.monotonic()
-        deadline = math.inf if operation.timeout is None else began + operation.timeout + self.patience
+        deadline = math.inf if operation.timeout is None else began + operation.timeout + self.request_timeout
         search = Search(self, operation.changes)
         limit = max(operation.hurry, 1.5 * self.latency) if operation.hurry else ATTEMPT
         while (sent := time.monotonic()) < deadline:
@@ -210,7 +210,7 @@ class Search:
 
     def given_up(self) -> StarlingError:
         """Returns the error to raise after the last attempt."""
-        told = f"no server has done this within {self.cluster.patience:g} s. The last attempt: {self.last.message}"
+        told = f"no server has done this within {self.cluster.request_timeout:g} s. The last attempt: {self.last.message}"
         may_be_done = self.changes and self.may_be_done
         error = StarlingError("outcome-unknown" if may_be_done else self.last.code, told)
         error.may_be_done, error.retry_after = may_be_done, self.problem.retry_after if self.problem else None

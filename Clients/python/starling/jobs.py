@@ -1,14 +1,14 @@
 """The tuples that represent jobs. See docs/programming/recipes.md, "Work queue".
 
-    ("job", what)                       in "NAME jobs", the oldest first
-    ("job", what, priority, options)    in "NAME jobs", for a job with options
-    (job's id, result)                  in "NAME results", one for each job
-    (job's id, error)                   in "NAME errors", one for each failed attempt
-    (job's id, what, error)             in "NAME failed", for a job that has used all its attempts
-    (job's id, worker, what, progress)  in "NAME running", while a worker holds the job
-    ("unique", key, job's id)           in "NAME control", while a job with this key is waiting or running
-    ("options", job's id, priority, options, key)
-                                        in "NAME control", for a failed job with options. The key may be None
+("job", what)                       in "NAME jobs", the oldest first
+("job", what, priority, options)    in "NAME jobs", for a job with options
+(job's id, result)                  in "NAME results", one for each job
+(job's id, error)                   in "NAME errors", one for each failed attempt
+(job's id, what, error)             in "NAME failed", for a job that has used all its attempts
+(job's id, worker, what, progress)  in "NAME running", while a worker holds the job
+("unique", key, job's id)           in "NAME control", while a job with this key is waiting or running
+("options", job's id, priority, options, key)
+                                    in "NAME control", for a failed job with options. The key may be None
 """
 
 import json

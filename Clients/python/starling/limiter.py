@@ -1,7 +1,7 @@
 """A rate limiter that all machines share. Its tuples are in the space "limits".
 
-    ("limit", name, calls, seconds)     marks that the permits were created
-    ("permit", name, calls, seconds)    one for each call; it is hidden for `seconds` after each use
+("limit", name, calls, seconds)     marks that the permits were created
+("permit", name, calls, seconds)    one for each call; it is hidden for `seconds` after each use
 """
 
 from .operations import Transaction

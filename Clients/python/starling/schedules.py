@@ -1,7 +1,7 @@
 """Recurring jobs with cron schedules.
 
-    ("schedule", name, cron, time zone, what, options)  in "NAME control"
-    ("tick", schedule's id, due)                        in "NAME jobs", hidden until `due` (ms since 1970)
+("schedule", name, cron, time zone, what, options)  in "NAME control"
+("tick", schedule's id, due)                        in "NAME jobs", hidden until `due` (ms since 1970)
 """
 
 from datetime import UTC, datetime

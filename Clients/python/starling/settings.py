@@ -39,7 +39,7 @@ class Settings:
     cluster: int
     token: str
     is_encrypted: bool
-    patience: float
+    request_timeout: float
 
     @classmethod
     def read(cls, json: dict[str, Any]) -> Self:
@@ -116,7 +116,7 @@ def find(
         cluster=cluster if listed and not (named and named.text not in {server.client for server in listed}) else 0,
         token=read_token(sources),
         is_encrypted=sources.flag("curve", True),
-        patience=sources.seconds("request-timeout", 10.0),
+        request_timeout=sources.seconds("request-timeout", 10.0),
     )
 
 

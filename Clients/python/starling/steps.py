@@ -1,9 +1,9 @@
 """The steps of transactions, which run completely or not at all. See docs/programming/http.md, "Transactions".
 
-    from starling import steps
+from starling import steps
 
-    move = steps.transaction(steps.write("doing", steps.bound("file"), lease=60), guard=steps.take("jobs", steps.bind("file", str)))
-    done = client.run(move, timeout=10)
+move = steps.transaction(steps.write("doing", steps.bound("file"), lease=60), guard=steps.take("jobs", steps.bind("file", str)))
+done = client.run(move, timeout=10)
 """
 
 import datetime

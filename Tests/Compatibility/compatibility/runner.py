@@ -12,7 +12,7 @@ from typing import NamedTuple
 from .cluster import Failed
 
 # Seconds after which a check that has found something looks no further: of a program that does not answer, each question takes long.
-PATIENCE = 90
+TIME_LIMIT = 90
 
 
 class Check(NamedTuple):
@@ -44,8 +44,8 @@ class Runner:
             try:
                 for sentence in self.ordered.judge(check.file, check.differences(Path(folder))):
                     wrong.append(sentence)
-                    if time.monotonic() > began + PATIENCE:
-                        wrong.append(f"and perhaps more: the check was stopped after {PATIENCE} s")
+                    if time.monotonic() > began + TIME_LIMIT:
+                        wrong.append(f"and perhaps more: the check was stopped after {TIME_LIMIT} s")
                         break
             except Failed as problem:
                 wrong.append(str(problem))

@@ -80,7 +80,7 @@ class LockTests(unittest.IsolatedAsyncioTestCase):
                 raise StarlingError("no-leader", "there is no leader")
 
         self.memory.before = before
-        with mock.patch.object(self.client._cluster, "patience", 0.01), self.assertRaisesRegex(StarlingError, "no leader"):
+        with mock.patch.object(self.client._cluster, "request_timeout", 0.01), self.assertRaisesRegex(StarlingError, "no leader"):
             await held.release()
         self.memory.before = lambda _: None
         while self.memory.all("locks"):

@@ -60,7 +60,7 @@ class OverloadTests(MachineTests):
         client = self.connect(session_timeout=3)
         self.answer(lambda request: BUSY if request.path.endswith("keep-alive") else DONE)
         await client.space("s").write(1)
-        client._cluster.patience = 0.5
+        client._cluster.request_timeout = 0.5
         await self.until(lambda: len(self.requests("keep-alive")) == 2)
         self.assertGreaterEqual(min(gaps(self.requests("keep-alive"))), 1)
 

@@ -121,7 +121,7 @@ class SettingsTests(unittest.TestCase):
             "starling/config.yaml", "# mine\nclient-file: ../file.json  # relative\nrequest-timeout: '3'\ntrusted-proxies:\n  - 10.0.0.1\n"
         )
         settings = self.find()
-        self.assertEqual((settings.http(), settings.patience), (["10.0.0.1:7480"], 3.0))
+        self.assertEqual((settings.http(), settings.request_timeout), (["10.0.0.1:7480"], 3.0))
         self.write("starling/config.yaml", "{client-file: x}")
         self.assert_refused("config.yaml, line 1")
         self.write("starling/config.yaml", "client-file: ../file.json\nrequest-timeout: soon")

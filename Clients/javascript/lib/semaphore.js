@@ -1,7 +1,7 @@
 import { onAbort } from "./signals.js";
 
 /** A semaphore that admits its callers in the order of their arrival. */
-export class Turns {
+export class Semaphore {
     #free;
     #queue = /** @type {Set<() => void>} */ (new Set());
 
