@@ -40,7 +40,7 @@ export class Cron {
     constructor(text, zone = "UTC") {
         const fields = (SHORT.get(String(text).trim().toLowerCase()) ?? String(text)).trim().split(/\s+/);
         if (fields.length !== FIELDS.length) {
-            throw malformed(`"${text}" is no schedule: write minute, hour, day of the month, month and day of the week, or ${[...SHORT.keys()].join(", ")}`);
+            throw malformed(`"${text}" is not a schedule: write minute, hour, day of the month, month and day of the week, or ${[...SHORT.keys()].join(", ")}`);
         }
         const matched = fields.map((field, index) => numbers(field, FIELDS[index]));
         [this.#minutes, this.#hours, this.#days, this.#months, this.#weekdays] = matched;
@@ -48,7 +48,7 @@ export class Cron {
         // If both day fields are restricted, a day matches if one of them does.
         this.#isEither = !fields[2].startsWith("*") && !fields[4].startsWith("*");
         this.#zone = new Zone(zone);
-        if (this.#dates(Date.UTC(2000, 0, 1)).next().done) throw malformed(`"${text}" never comes: no such month has that day`);
+        if (this.#dates(Date.UTC(2000, 0, 1)).next().done) throw malformed(`"${text}" never occurs: none of its months has that day`);
     }
 
     /**
@@ -102,7 +102,7 @@ function numbers(field, { name, least, most, words }) {
     const number = (word) => {
         const place = names.indexOf(word.toLowerCase());
         const found = place >= 0 ? place + least : /^\d+$/.test(word) ? Number(word) : -1;
-        if (found < least || found > most) throw malformed(`the ${name} is ${least} to ${most}${words ? ` or a name such as ${names[1]}` : ""}, and not "${word}"`);
+        if (found < least || found > most) throw malformed(`the ${name} must be ${least} to ${most}${words ? ` or a name such as ${names[1]}` : ""}, not "${word}"`);
         return found;
     };
     const matched = /** @type {Set<number>} */ (new Set());
@@ -110,7 +110,7 @@ function numbers(field, { name, least, most, words }) {
         // A step needs a range, because implementations of cron disagree on what 5/10 means.
         const [, all, from, to, step = "1"] = /^(?:(\*)|(\w+)(?:-(\w+))?)(?:\/(\d+))?$/.exec(part) ?? [];
         if ((!all && !from) || (from && !to && part.includes("/")) || Number(step) === 0) {
-            throw malformed(`the ${name} is a number, a range such as 1-5, or either with a step such as */15 or 1-9/2, and not "${part}"`);
+            throw malformed(`the ${name} must be a number, a range such as 1-5, or either with a step such as */15 or 1-9/2, not "${part}"`);
         }
         const first = all ? least : number(from);
         let last = all ? most : number(to ?? from);

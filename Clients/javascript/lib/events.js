@@ -113,7 +113,7 @@ export class Events {
             }
         } catch (error) {
             if (this.#heldBack < MOST_HELD_BACK) throw error;
-            throw new StarlingError("unexpected", "no events come through: a proxy must not buffer the answers below /v1 (nginx: proxy_buffering off)", { cause: error });
+            throw new StarlingError("unexpected", "no events come through: a proxy must not buffer the responses below /v1 (nginx: proxy_buffering off)", { cause: error });
         } finally {
             stop();
         }

@@ -126,7 +126,7 @@ async function readToken(settings, lowest) {
     if (!setting || setting.rank > lowest) return undefined;
     const text = (setting === settings.token ? setting.text : await textOf(setting, "token file")).trim();
     if (/^\S{1,4096}$/.test(text)) return text;
-    throw new StarlingError("malformed", `${setting.from}: there has to be a token alone, as \`starling admin token create\` prints it`);
+    throw new StarlingError("malformed", `${setting.from}: expected only a token, as \`starling admin token create\` prints it`);
 }
 
 /** @param {Setting} [setting] */
@@ -134,7 +134,7 @@ function readSeconds(setting) {
     if (!setting) return undefined;
     const seconds = Number(setting.text);
     if (seconds > 0 && seconds <= 86_400) return seconds;
-    throw new StarlingError("malformed", `${setting.from} is a number of seconds above 0 and up to 86400, and not "${setting.text}"`);
+    throw new StarlingError("malformed", `${setting.from} must be a number of seconds above 0 and up to 86400, not "${setting.text}"`);
 }
 
 /**
@@ -149,7 +149,7 @@ async function readClientFile(settings, place) {
     try {
         file = JSON.parse(text);
     } catch (cause) {
-        throw new StarlingError("malformed", `${setting.text} is not the client file that \`starling cluster plan\` writes: it is no JSON, or a damaged one`, { cause });
+        throw new StarlingError("malformed", `${setting.text} is not the client file that \`starling cluster plan\` writes: it is not valid JSON`, { cause });
     }
     if (!Array.isArray(file?.servers) || typeof file.cluster !== "string") {
         throw new StarlingError("malformed", `${setting.text} is not the client file that \`starling cluster plan\` writes${file?.format ? `: it says that it is a ${file.format}` : ""}`);
@@ -189,6 +189,6 @@ async function savedJSON(path) {
     try {
         return JSON.parse(text);
     } catch (cause) {
-        throw new StarlingError("malformed", `${path} cannot be read. Remove it; \`starling demo\` and \`starling login\` write it anew`, { cause });
+        throw new StarlingError("malformed", `${path} cannot be read. Remove it; \`starling demo\` and \`starling login\` write it again`, { cause });
     }
 }

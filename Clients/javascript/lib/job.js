@@ -53,7 +53,7 @@ const malformed = (name, value) => new StarlingError("malformed", `${name}, not 
  * @param {unknown} number
  */
 export function checkCount(name, number) {
-    if (number !== undefined && !(Number.isSafeInteger(number) && Number(number) >= 1)) throw malformed(`${name} is a whole number from 1`, number);
+    if (number !== undefined && !(Number.isSafeInteger(number) && Number(number) >= 1)) throw malformed(`${name} must be a positive integer`, number);
 }
 
 /**
@@ -62,7 +62,7 @@ export function checkCount(name, number) {
  * @param {unknown} seconds
  */
 export function checkSeconds(name, seconds) {
-    if (seconds !== undefined && !(typeof seconds === "number" && seconds > 0 && seconds < Infinity)) throw malformed(`${name} is a number of seconds above 0`, seconds);
+    if (seconds !== undefined && !(typeof seconds === "number" && seconds > 0 && seconds < Infinity)) throw malformed(`${name} must be a number of seconds above 0`, seconds);
 }
 
 /**
@@ -95,14 +95,14 @@ export function readJob([, what, priority = "normal", options = {}]) {
  * @param {JobOptions} options
  */
 export function jobTuple(what, { priority = "normal", attempts, limit, keep, unique, then = [] } = {}) {
-    if (typeof what !== "string") throw new StarlingError("malformed", `a job is a string, such as JSON.stringify(…) makes, and not ${typeof what}`);
-    if (!PRIORITIES.includes(priority)) throw malformed(`priority is one of ${PRIORITIES.join(", ")}`, priority);
+    if (typeof what !== "string") throw new StarlingError("malformed", `a job must be a string, such as the result of JSON.stringify(…), not ${typeof what}`);
+    if (!PRIORITIES.includes(priority)) throw malformed(`priority must be one of ${PRIORITIES.join(", ")}`, priority);
     checkCount("attempts", attempts);
     checkSeconds("limit", limit);
     checkSeconds("keep", keep);
-    if (unique !== undefined && typeof unique !== "string") throw malformed("unique is a string", unique);
+    if (unique !== undefined && typeof unique !== "string") throw malformed("unique must be a string", unique);
     const chain = [then].flat();
-    for (const queue of chain) if (typeof queue !== "string" || !queue) throw malformed("then has names of queues", queue);
+    for (const queue of chain) if (typeof queue !== "string" || !queue) throw malformed("then must have names of queues", queue);
     const all = { attempts, limit, keep, unique, then: chain.length ? chain : undefined };
     const options = Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
     return priority === "normal" && !Object.keys(options).length ? ["job", what] : ["job", what, priority, options];
@@ -131,12 +131,12 @@ export function traces(spaces, id, { unique }) {
  * @returns {Step[]}
  */
 export function resultSteps(spaces, id, job, result, keep = KEPT.results) {
-    if (typeof result !== "string") throw new TypeError(`a job's result is a string, and not ${result === null ? "null" : typeof result}`);
+    if (typeof result !== "string") throw new TypeError(`a job's result must be a string, not ${result === null ? "null" : typeof result}`);
     encodeText(result, "the job's result");
     const [next, ...then] = job.then;
     const most = next === undefined ? MOST_BYTES : MOST_BYTES / 2;
     const size = new TextEncoder().encode(result).length;
-    if (size > most) throw new RangeError(`a job's result has at most ${most} bytes here, and not ${size}: store it elsewhere, and return its name`);
+    if (size > most) throw new RangeError(`a job's result has at most ${most} bytes here, not ${size}: store it elsewhere, and return its name`);
     const filed = job.id ?? `${id}`;
     const space = spaces.name("results");
     /** @type {Step[]} */
@@ -207,7 +207,7 @@ export function describe(error) {
     try {
         text = String(error);
     } catch {
-        text = "an error without words";
+        text = "an error without a message";
     }
     // Replace lone surrogates, which cannot be stored.
     return Array.from(text.slice(0, 2000)).slice(0, 1000).join("").replace(/\p{Surrogate}/gu, "\uFFFD");

@@ -22,7 +22,7 @@ export class Limiter {
      */
     constructor(client, name, calls, seconds) {
         if (!Number.isInteger(calls) || calls < 1 || calls > MOST_CALLS) {
-            throw new StarlingError("malformed", `calls is a whole number from 1 to ${MOST_CALLS}, not ${String(calls)}: allow fewer calls in a shorter time`);
+            throw new StarlingError("malformed", `calls must be an integer from 1 to ${MOST_CALLS}, not ${String(calls)}: allow fewer calls in a shorter time`);
         }
         checkSeconds("seconds", seconds ?? null);
         this.#client = client;

@@ -59,7 +59,7 @@ export class Lock {
      */
     async acquire({ timeout = Infinity, signal } = {}) {
         encodeSeconds("timeout", timeout);
-        if (this.isHeld) throw new StarlingError("busy", `the lock "${this.#name}" is held already, by this very object`);
+        if (this.isHeld) throw new StarlingError("busy", `the lock "${this.#name}" is already held by this object`);
         signal?.throwIfAborted();
         // Start the renewing thread first, because the holder may block the main thread.
         await this.#store.servers.keeper.start();
@@ -144,7 +144,7 @@ export class Lock {
 
     /** @param {unknown} [cause] */
     #lost(cause) {
-        return new StarlingError("lock-lost", `the lock "${this.#name}" is another's, or may be: it was not renewed in time, or somebody took it away`, { cause });
+        return new StarlingError("lock-lost", `the lock "${this.#name}" may have another holder: it was not renewed in time, or its tuple was removed`, { cause });
     }
 
     async release() {

@@ -7,8 +7,8 @@ import { greet } from "./greeting.js";
 import { Keeper } from "./keeper.js";
 import { Machines } from "./machines.js";
 import { isLater, PASSING, read, said } from "./replies.js";
-import { texts } from "./signals.js";
 import { Semaphore } from "./semaphore.js";
+import { texts } from "./signals.js";
 
 /** Seconds without a response after which the client tries another server. They double each time, because the server or the link may be slow. */
 const ATTEMPT = 5;
@@ -84,7 +84,7 @@ export class Servers {
             throw new StarlingError("unreachable", `no server answers (${[...problems].join("; ")}). ${UNREACHABLE}`);
         });
         if (cluster && cluster !== json.cluster_id) {
-            const message = `${machine.address} is of cluster ${json.cluster_id}, and the client file of cluster ${cluster}: name the other one's client file`;
+            const message = `${machine.address} belongs to cluster ${json.cluster_id}, but the client file to cluster ${cluster}: use that server's client file`;
             throw new StarlingError("other-cluster", message);
         }
         machines.prefer(machine);
@@ -213,7 +213,7 @@ export class Servers {
         if (status !== 401) throw new StarlingError(json?.code ?? "unexpected", json ? said(reply) : `${address}: ${said(reply)}`, { status, mayBeDone, retryAfter });
         const advice = this.headers.Authorization
             ? "sign in again with `starling login`, or get another token by `starling admin token create`"
-            : "no token was shown: sign in with `starling login`, set STARLING_TOKEN, or call connect({ token })";
+            : "this program has no token: sign in with `starling login`, set STARLING_TOKEN, or call connect({ token })";
         throw new StarlingError(json?.code ?? "not-allowed", `${said(reply)}; ${advice}`, { status });
     }
 

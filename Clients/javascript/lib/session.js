@@ -41,7 +41,7 @@ export class Session {
         this.#path = `/v1/sessions/${id}`;
         const renewal = { path: `${this.#path}/keep-alive`, gone: "session-expired" };
         this.#lease = new Lease(timeout, opened, renewal, (cause) =>
-            cause instanceof StarlingError && cause.status === undefined ? cause : expired("the session has ended, because the cluster heard nothing of it for too long", cause),
+            cause instanceof StarlingError && cause.status === undefined ? cause : expired("the session has ended, because the cluster received no heartbeat for too long", cause),
         );
     }
 
@@ -273,7 +273,7 @@ const isAnswer = (error) => error instanceof StarlingError && error.status !== u
  * @param {string} message
  * @param {unknown} [cause]
  */
-const expired = (message, cause) => new StarlingError("session-expired", `${message}: what it held is back in its place`, { cause });
+const expired = (message, cause) => new StarlingError("session-expired", `${message}: its held tuples are back in their places`, { cause });
 
 /** @typedef {{ space: string | { name: string }, tuple: readonly unknown[], lease?: number }} FailureTuple */
 
@@ -293,6 +293,6 @@ function encodeFailure(failure) {
  */
 export function encodeSeconds(name, seconds) {
     if (seconds === undefined) return "";
-    if (typeof seconds !== "number" || !(seconds >= 0)) throw new StarlingError("malformed", `${name} is a number of seconds from 0, or Infinity, not ${String(seconds)}`);
+    if (typeof seconds !== "number" || !(seconds >= 0)) throw new StarlingError("malformed", `${name} must be a number of seconds from 0, or Infinity, not ${String(seconds)}`);
     return `,"${name}":${seconds === Infinity ? "null" : seconds}`;
 }

@@ -22,7 +22,7 @@ export class Space {
      * @param {string} name
      */
     constructor(store, name) {
-        if (typeof name !== "string" || !name) throw new StarlingError("invalid-space", "a space has a name, such as client.space(\"jobs\")");
+        if (typeof name !== "string" || !name) throw new StarlingError("invalid-space", "a space needs a name, as in client.space(\"jobs\")");
         encodeText(name, "the space's name");
         this.#store = store;
         this.name = name;

@@ -42,7 +42,7 @@ export function any(type) {
  * @param {{ open?: boolean }} options
  */
 export function between(lower, upper, { open = false } = {}) {
-    if ((typeof lower === "string") !== (typeof upper === "string")) throw invalid("the ends of a range are two numbers or two strings");
+    if ((typeof lower === "string") !== (typeof upper === "string")) throw invalid("the ends of a range must be two numbers or two strings");
     const json = `{"range":[${encode(lower, "between")},${encode(upper, "between")}]${open ? ',"open":true' : ""}}`;
     return new Pattern(json, typeof lower === "number" ? Number : undefined);
 }
@@ -90,7 +90,7 @@ const invalid = (problem) => new StarlingError("invalid-template", problem);
  * @param {readonly unknown[]} template
  */
 export function encodeTemplate(template) {
-    if (!Array.isArray(template)) throw invalid(`a template is an array with a field for each of the tuple's, not ${typeof template}`);
+    if (!Array.isArray(template)) throw invalid(`a template must be an array with a field for each of the tuple's, not ${typeof template}`);
     const fields = Array.from(template, (field, index) => {
         if (field === any || field === null) return "null";
         return field instanceof Pattern ? field.json : encode(field, `field ${index} of the template`);

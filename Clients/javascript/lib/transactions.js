@@ -41,8 +41,8 @@ const encodeExpression = (tuple) => `[${tuple.map((field, index) => (field insta
  */
 function encodeLater({ delay, at }) {
     const seconds = at instanceof Date ? at.getTime() / 1000 : at;
-    if (seconds !== undefined && !Number.isFinite(seconds)) throw new StarlingError("malformed", `at is a Date, or a number of seconds since 1970, not ${String(at)}`);
-    if (delay === Infinity) throw new StarlingError("malformed", "delay is a number of seconds, up to 366 days");
+    if (seconds !== undefined && !Number.isFinite(seconds)) throw new StarlingError("malformed", `at must be a Date, or a number of seconds since 1970, not ${String(at)}`);
+    if (delay === Infinity) throw new StarlingError("malformed", "delay must be a number of seconds, up to 366 days");
     return `${encodeSeconds("delay", delay)}${encodeSeconds("at", seconds)}`;
 }
 

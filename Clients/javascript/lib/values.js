@@ -22,7 +22,7 @@ const invalid = (place, problem) => new StarlingError("invalid-tuple", `${place}
  */
 export function encodeText(text, place) {
     const half = text.search(HALF);
-    if (half >= 0) throw invalid(place, `the character at ${half} is half of one, as text.slice() leaves it. Cut by whole ones, as in [...text].slice(0, 100).join("")`);
+    if (half >= 0) throw invalid(place, `the character at ${half} is a lone surrogate, as text.slice() can leave. Cut by whole characters, as in [...text].slice(0, 100).join("")`);
     return JSON.stringify(text);
 }
 
@@ -62,13 +62,13 @@ export function encode(value, place, depth = 0) {
             return `{"int":"${value}"}`;
         case "symbol": {
             const name = Symbol.keyFor(value);
-            if (name === undefined) throw invalid(place, "a symbol that others can know is made by Symbol.for");
+            if (name === undefined) throw invalid(place, "a symbol must be made by Symbol.for");
             return `{"symbol":${encodeText(name, place)}}`;
         }
         case "object":
             return value === null ? "null" : encodeObject(value, place, depth);
         default:
-            throw invalid(place, `${typeof value} is no value of a tuple`);
+            throw invalid(place, `${typeof value} is not a valid field of a tuple`);
     }
 }
 
@@ -81,7 +81,7 @@ function encodeObject(value, place, depth) {
     if (ArrayBuffer.isView(value)) return `{"bytes":"${base64(value)}"}`;
     if (depth >= NESTING) throw invalid(place, `lists and maps nest at most ${NESTING} deep`);
     if (Array.isArray(value)) return `[${Array.from(value, (item, index) => encode(item, `${place}[${index}]`, depth + 1)).join()}]`;
-    if (!isPlain(value)) throw invalid(place, `a ${value.constructor?.name ?? "strange object"} is no value of a tuple; write its text, number or bytes`);
+    if (!isPlain(value)) throw invalid(place, `a ${value.constructor?.name ?? "strange object"} is not a valid field of a tuple; write its text, number or bytes`);
     const members = Object.entries(value).map(([name, item]) => `${encodeText(name, place)}:${encode(item, `${place}.${name}`, depth + 1)}`);
     return `{"map":{${members.join()}}}`;
 }
@@ -123,6 +123,6 @@ function base64(view) {
  * @param {readonly unknown[]} fields
  */
 export function encodeTuple(fields) {
-    if (!Array.isArray(fields)) throw new StarlingError("invalid-tuple", `a tuple is an array of its fields, not ${typeof fields}`);
+    if (!Array.isArray(fields)) throw new StarlingError("invalid-tuple", `a tuple must be an array of its fields, not ${typeof fields}`);
     return `[${Array.from(fields, (field, index) => encode(field, `field ${index}`)).join()}]`;
 }

@@ -42,7 +42,7 @@ export class Work {
      * @param {Rules} rules
      */
     constructor(taker, make, { timeout = Infinity, concurrency = 1, ...rules }) {
-        if (typeof make !== "function") throw new StarlingError("malformed", `work takes a function that makes a job's result, not ${typeof make}`);
+        if (typeof make !== "function") throw new StarlingError("malformed", `work takes a function that returns a job's result, not ${typeof make}`);
         encodeSeconds("timeout", timeout);
         checkCount("attempts", rules.attempts);
         checkCount("concurrency", concurrency);

@@ -262,7 +262,7 @@ test("a schedule adds its job when it is due, once for all that was missed", asy
     assert.deepEqual(others, []);
     assert.equal((await queue.schedules())[0].id, id);
     assert.deepEqual(schedule, { name: "report", cron: "0 7 * * mon-fri", zone: "Europe/Berlin", job: "weather", options: { attempts: 2, priority: "high" } });
-    await assert.rejects(queue.schedule("never", "0 0 30 2 *", "job"), { code: "malformed", message: /never comes/ });
+    await assert.rejects(queue.schedule("never", "0 0 30 2 *", "job"), { code: "malformed", message: /never occurs/ });
     // As the cluster shows it in time; and one of a schedule that was replaced.
     await jobs.write("tick", id, Date.now() - 10 * 86_400_000);
     await jobs.write("tick", id - 1n, Date.now());

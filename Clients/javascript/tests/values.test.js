@@ -21,8 +21,8 @@ test("what is no value is refused at once, with its place", () => {
     const loop = [];
     loop.push(loop);
     const wrong = [
-        [[1, undefined], "field 1: undefined is no value"],
-        [[{ a: [new Date(0)] }], "field 0.a[0]: a Date is no value"],
+        [[1, undefined], "field 1: undefined is not a valid field"],
+        [[{ a: [new Date(0)] }], "field 0.a[0]: a Date is not a valid field"],
         [[Number.NaN], "field 0: NaN is not finite"],
         [[2n ** 63n], "more than 64 bits"],
         [[Symbol("s")], "Symbol.for"],

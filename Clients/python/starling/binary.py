@@ -98,7 +98,7 @@ class Expressions:
         match json:
             case {"formal": name}:
                 if name not in self.names:
-                    raise ValueError(f"nothing has bound '{name}' before")
+                    raise ValueError(f"no earlier step has bound '{name}'")
                 if "plus" in json:
                     self.is_extended = True
                     return b"\x0c" + varint(self.names.index(name)) + struct.pack("<q", json["plus"])

@@ -109,16 +109,16 @@ def connect(
     """
     settings = find(servers, client_file, token)
     if not 1 <= session_timeout <= 3600:
-        raise ConfigurationError(f"session_timeout is 1 to 3600 seconds, and not {session_timeout:g}")
+        raise ConfigurationError(f"session_timeout must be 1 to 3600 seconds, not {session_timeout:g}")
     if timeout is not None and timeout <= 0:
-        raise ConfigurationError(f"timeout is more than 0 seconds, and not {timeout:g}")
+        raise ConfigurationError(f"timeout must be more than 0 seconds, not {timeout:g}")
     return make_client(replace(settings, request_timeout=timeout or settings.request_timeout), transport, session_timeout)
 
 
 def make_client(settings: Settings, transport: Transport, session_timeout: float) -> Client:
     """Returns a client of the cluster that the settings describe."""
     if transport not in ("http", "zeromq"):
-        raise ConfigurationError(f"transport is 'http' or 'zeromq', and not {transport!r}")
+        raise ConfigurationError(f"transport must be 'http' or 'zeromq', not {transport!r}")
     make = web_servers(settings) if transport == "http" else native_servers(settings)
     contacts = map(Contact, settings.http()) if transport == "http" else map(Contact._make, settings.native())
     cluster = Cluster([*map(make, contacts)], settings.token, settings.request_timeout)

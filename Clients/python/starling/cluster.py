@@ -46,7 +46,7 @@ class Cluster:
         loop = asyncio.get_running_loop()
         if loop is not self.loop or self.process != os.getpid():
             if self.loop and not self.loop.is_closed() and self.process == os.getpid():
-                raise RuntimeError("this client belongs to another event loop: connect in each anew")
+                raise RuntimeError("this client belongs to another event loop: call connect in each loop")
             self.loop, self.process, self.learning = loop, os.getpid(), None
             self.moves += 1
             for server in self.servers:
@@ -122,7 +122,7 @@ class Cluster:
             turn, server, began = self.turn, None, time.monotonic()
             entry = self.servers[turn % len(self.servers)]
             has_begun = False
-            problem: StarlingError | Unreachable = Unreachable("it ended the events")
+            problem: StarlingError | Unreachable = Unreachable("it ended the event stream")
             try:
                 server = await entry.choose() if isinstance(entry, Name) else entry
                 async for event in server.events(space, template, after):
@@ -202,7 +202,7 @@ class Search:
     def explained(self, error: StarlingError) -> StarlingError:
         """Adds advice to an error about a missing or unknown token."""
         if error.code == "unknown-token" or (error.code == "not-allowed" and not self.cluster.token):
-            hint = "needs another token" if self.cluster.token else "shows no token"
+            hint = "needs another token" if self.cluster.token else "has no token"
             error = StarlingError(
                 error.code, f"{error.message.rstrip('.')}. This program {hint}: set STARLING_TOKEN, or run `starling login`"
             )
@@ -210,7 +210,7 @@ class Search:
 
     def given_up(self) -> StarlingError:
         """Returns the error to raise after the last attempt."""
-        told = f"no server has done this within {self.cluster.request_timeout:g} s. The last attempt: {self.last.message}"
+        told = f"no server completed this request within {self.cluster.request_timeout:g} s. The last attempt: {self.last.message}"
         may_be_done = self.changes and self.may_be_done
         error = StarlingError("outcome-unknown" if may_be_done else self.last.code, told)
         error.may_be_done, error.retry_after = may_be_done, self.problem.retry_after if self.problem else None

@@ -41,13 +41,13 @@ class Cron(NamedTuple):
         fields = SHORT.get(text.strip().lower(), text).split()
         if len(fields) != len(FIELDS):
             raise ValueError(
-                f"{text!r} is no schedule: write minute, hour, day of the month, month and day of the week, or {', '.join(SHORT)}"
+                f"{text!r} is not a schedule: write minute, hour, day of the month, month and day of the week, or {', '.join(SHORT)}"
             )
         minutes, hours, days, months, weekdays = (numbers(field, *known) for field, known in zip(fields, FIELDS, strict=True))
         is_either = not fields[2].startswith("*") and not fields[4].startswith("*")
         cron = cls(minutes, hours, days, months, frozenset(day % 7 for day in weekdays), is_either, time_zone(zone))
         if next(cron.dates(date(2000, 1, 1)), None) is None:
-            raise ValueError(f"{text!r} never comes: no such month has that day")
+            raise ValueError(f"{text!r} never occurs: none of its months has that day")
         return cron
 
     def next(self, after: datetime) -> datetime:
@@ -78,7 +78,7 @@ def numbers(field: str, name: str, least: int, greatest: int, words: list[str]) 
     def number(word: str) -> int:
         found = words.index(word.lower()) + least if word.lower() in words else int(word) if word.isdecimal() else -1
         if not least <= found <= greatest:
-            raise ValueError(f"the {name} is {least} to {greatest}{' or a name such as ' + words[1] if words else ''}, and not {word!r}")
+            raise ValueError(f"the {name} must be {least} to {greatest}{' or a name such as ' + words[1] if words else ''}, not {word!r}")
         return found
 
     found = set[int]()
@@ -86,7 +86,7 @@ def numbers(field: str, name: str, least: int, greatest: int, words: list[str]) 
         match = PART.fullmatch(part)
         # A step needs a range, because implementations of cron disagree on what 5/10 means.
         if not match or (match[4] and match[2] and not match[3]) or (match[4] and not int(match[4])):
-            raise ValueError(f"the {name} is a number, a range such as 1-5, or either with a step such as */15 or 1-9/2, and not {part!r}")
+            raise ValueError(f"the {name} must be a number, a range such as 1-5, or either with a step such as */15 or 1-9/2, not {part!r}")
         first, last = (least, greatest) if match[1] else (number(match[2]), number(match[3] or match[2]))
         # Sunday can also end a range, as in fri-sun.
         if words is DAYS and last == 0 < first:

@@ -36,7 +36,7 @@ class Address(NamedTuple):
             or parts.username
             or not ("://" in text or parts.port)
         ):
-            raise ValueError(f"'{text}' is no address of a server, such as 127.0.0.1:7480 or https://starling.example")
+            raise ValueError(f"'{text}' is not the address of a server, such as 127.0.0.1:7480 or https://starling.example")
         return cls(parts.hostname, port, parts.scheme == "https", parts.path.rstrip("/"))
 
     @property
@@ -108,7 +108,7 @@ class Exchange:
         """Checks by its first byte that the response is HTTP, because ports are easily confused."""
         match await self.reader.read(1):
             case b"":
-                raise Unreachable("it hung up")
+                raise Unreachable("it closed the connection")
             case b"H":
                 return
             case b"\x15":
@@ -120,9 +120,9 @@ class Exchange:
         try:
             line = await self.reader.readuntil(b"\n")
         except asyncio.IncompleteReadError:
-            raise Unreachable("it broke off") from None
+            raise Unreachable("it closed the connection during the response") from None
         except asyncio.LimitOverrunError:
-            raise Unreachable("it sent a line without an end") from None
+            raise Unreachable("it sent a line that is too long") from None
         return line.rstrip(b"\r\n").decode("utf-8", "replace")
 
     async def body(self) -> bytes:
@@ -147,7 +147,7 @@ class Exchange:
                 while piece := await self.reader.read(1 << 16):
                     yield piece
         except asyncio.IncompleteReadError:
-            raise Unreachable("it broke off") from None
+            raise Unreachable("it closed the connection during the response") from None
         except OSError as error:
             raise Unreachable(error.strerror or str(error)) from None
 

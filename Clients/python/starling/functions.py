@@ -107,7 +107,7 @@ class Threaded:
         def interrupt(*_: object) -> None:
             # The function may have ended meanwhile.
             if self.call and self.call.is_interrupted and self.call.thread:
-                raise TimeoutError("the job's time is over")
+                raise TimeoutError("the job has exceeded its time limit")
 
         if threading.current_thread() is not threading.main_thread() or SIGNAL is None or signal.getsignal(SIGNAL) is not signal.SIG_DFL:
             yield

@@ -99,7 +99,7 @@ class Held(Generic[Fields]):
             if self.has_session:
                 self.sessions.give_back(self.session) if error.is_final and not self.session.held else self.sessions.drop(self.session)
             if error.code == "session-expired":
-                told = f"the cluster has not heard of this program for {self.session.seconds:g} s: tuple {self.id} is back in its place"
+                told = f"the cluster has not heard from this program for {self.session.seconds:g} s: tuple {self.id} is back in its place"
                 raise StarlingError(error.code, told) from None
             raise
         except BaseException:

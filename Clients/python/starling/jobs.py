@@ -70,9 +70,9 @@ class Job(NamedTuple):
     ) -> "Job":
         """Creates a job. Raises TypeError or ValueError for invalid arguments."""
         if not isinstance(what, str):
-            raise TypeError(f"a job is a string, such as JSON, and not {what!r}")
+            raise TypeError(f"a job must be a string, such as JSON, not {what!r}")
         if priority not in PRIORITIES:
-            raise ValueError(f"priority is one of {', '.join(PRIORITIES)}, and not {priority!r}")
+            raise ValueError(f"priority must be one of {', '.join(PRIORITIES)}, not {priority!r}")
         check_attempts(attempts)
         check_seconds("limit", limit)
         check_seconds("keep", keep)
@@ -128,7 +128,7 @@ class Job(NamedTuple):
         Raises TypeError if the result is not a string, and `tuple-too-large` if it is too large.
         """
         if not isinstance(result, str):
-            raise TypeError(f"a job's result is a string, and not {result!r}")
+            raise TypeError(f"a job's result must be a string, not {result!r}")
         filed = self.option("id", str) or str(id)
         then = [name for name in self.option("then", list) or [] if isinstance(name, str)]
         if (size := len(result.encode()) * (2 if then else 1)) > LARGEST:
@@ -161,13 +161,13 @@ def retried(spaces: Spaces, id: int) -> list[Alternative]:
 def check_attempts(attempts: int | None) -> None:
     """Raises ValueError unless `attempts` is None or a positive integer."""
     if attempts is not None and (not isinstance(attempts, int) or attempts < 1):
-        raise ValueError(f"attempts is a whole number from 1 on, and not {attempts!r}")
+        raise ValueError(f"attempts must be a positive integer, not {attempts!r}")
 
 
 def check_seconds(name: str, seconds: float | None) -> None:
     """Raises ValueError unless `seconds` is None or a positive, finite number."""
     if seconds is not None and not 0 < seconds < math.inf:
-        raise ValueError(f"{name} is a number of seconds above 0, and not {seconds!r}")
+        raise ValueError(f"{name} must be a number of seconds above 0, not {seconds!r}")
 
 
 def text(error: BaseException | str) -> str:

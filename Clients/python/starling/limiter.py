@@ -18,9 +18,9 @@ class Limiter:
 
     def __init__(self, sessions: Sessions, name: str, calls: int, seconds: float) -> None:
         if not isinstance(calls, int) or not 1 <= calls <= MOST:
-            raise ValueError(f"calls is a whole number from 1 to {MOST}, and not {calls!r}: allow fewer calls in a shorter time")
+            raise ValueError(f"calls must be an integer from 1 to {MOST}, not {calls!r}: allow fewer calls in a shorter time")
         if not 0 < seconds <= 366 * 86_400:
-            raise ValueError(f"seconds is a number above 0 and up to a year, and not {seconds!r}")
+            raise ValueError(f"seconds must be above 0 and at most a year, not {seconds!r}")
         self._sessions, self._rule = sessions, (name, calls, seconds)
         self._is_there = False
 

@@ -29,7 +29,7 @@ class Lock:
 
     def __init__(self, space: Space, sessions: Sessions, name: str, holder: str, lease: float) -> None:
         if not 0 < lease < math.inf:
-            raise ValueError(f"the lease of a lock is a number of seconds above 0, and not {lease!r}")
+            raise ValueError(f"the lease of a lock must be a number of seconds above 0, not {lease!r}")
         self.space, self.sessions, self.name, self.lease = space, sessions, name, lease
         self.holder = holder or f"{socket.gethostname()} {os.getpid()}"
         self.token: int | None = None
@@ -54,7 +54,7 @@ class Lock:
     async def acquire_for(self, owner: object, timeout: float | None) -> int | None:
         """Like `acquire`, for the task or thread `owner`. Raises RuntimeError if the owner already holds the lock, which would deadlock."""
         if self.token is not None and self._owner == owner:
-            raise RuntimeError(f"the lock '{self.name}' is held already, by this very object")
+            raise RuntimeError(f"the lock '{self.name}' is already held by this object")
         deadline = math.inf if timeout is None else time.monotonic() + timeout
         try:
             async with asyncio.timeout(timeout):

@@ -88,7 +88,7 @@ class Name:
             self.problem = getattr(error, "strerror", None) or str(error)
             return
         except RuntimeError:
-            self.problem = "this program ends, and looks up no names any more"
+            self.problem = "names cannot be resolved while this program is exiting"
             return
         finally:
             self.looked = time.monotonic()

@@ -63,7 +63,7 @@ class Operation(Generic[Result]):
         for name in ("timeout", "lease"):
             seconds = getattr(self, name, None)
             if seconds is not None and math.isnan(seconds):
-                raise ValueError(f"{name} is a number of seconds, or None for ever, and not {seconds}")
+                raise ValueError(f"{name} must be a number of seconds, or None for forever, not {seconds}")
             if seconds == math.inf:
                 object.__setattr__(self, name, None)
 

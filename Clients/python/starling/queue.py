@@ -104,7 +104,7 @@ class Queue:
         given_up = transaction(guard=read(self._spaces.failed, id, str, str))
         done = await self._sessions.do(Transaction([answered, given_up], timeout))
         if done is None or not isinstance(found := done.results[0], Found):
-            raise NoMatch(f"nobody has answered within {timeout:g} s")
+            raise NoMatch(f"no worker has returned a result within {timeout:g} s")
         if done.alternative == 1:
             raise StarlingError("job-failed", found.fields[2])
         result: str = found.fields[1]

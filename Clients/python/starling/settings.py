@@ -74,7 +74,7 @@ class Settings:
             return [(address, "") for address, _ in found]
         if missing := [address for address, key in found if len(key) != KEY]:
             raise ConfigurationError(
-                f"the public key of server {missing[0]} is not known. Name the cluster's client file with STARLING_CLIENT_FILE, or say "
+                f"the public key of server {missing[0]} is not known. Name the cluster's client file with STARLING_CLIENT_FILE, or set "
                 "STARLING_CURVE=no if its servers run unencrypted",
                 "missing-key",
             )
@@ -150,5 +150,5 @@ def read_token(sources: Sources) -> str:
     if not token:
         return ""
     if not token.text or not token.text.isprintable() or len(token.text.split()) != 1 or len(token.text.encode()) > 4096:
-        raise ConfigurationError(f"{token.origin}: a token stands alone, without white space; `starling admin token create` prints one")
+        raise ConfigurationError(f"{token.origin}: expected only a token, without white space; `starling admin token create` prints one")
     return token.text

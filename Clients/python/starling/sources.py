@@ -71,7 +71,7 @@ class Sources:
             return {}
         except (OSError, ValueError, AttributeError, TypeError):
             raise ConfigurationError(
-                f"{path} cannot be read. Remove it; `starling demo` and `starling login` write such files anew"
+                f"{path} cannot be read. Remove it; `starling demo` and `starling login` write such files again"
             ) from None
 
     def __getitem__(self, name: str) -> Setting | None:
@@ -95,7 +95,7 @@ class Sources:
         if not found:
             return standard
         if found.text.lower() not in ("yes", "true", "on", "1", "no", "false", "off", "0"):
-            raise ConfigurationError(f"{found.origin} is yes or no, and not '{found.text}'")
+            raise ConfigurationError(f"{found.origin} must be yes or no, not '{found.text}'")
         return found.text.lower() in ("yes", "true", "on", "1")
 
     def seconds(self, name: str, standard: float) -> float:
@@ -106,5 +106,5 @@ class Sources:
         except ValueError:
             seconds = 0.0
         if found and not 0 < seconds <= 86_400:
-            raise ConfigurationError(f"{found.origin} is a number of seconds above 0 and up to 86400, and not '{found.text}'")
+            raise ConfigurationError(f"{found.origin} must be a number of seconds above 0 and up to 86400, not '{found.text}'")
         return seconds

@@ -33,7 +33,7 @@ class Space:
 
     def __init__(self, cluster: Cluster, sessions: Sessions, name: str) -> None:
         if not 1 <= len(name.encode()) <= 128 or any(unicodedata.category(character) == "Cc" for character in name):
-            raise StarlingError("invalid-space", f"a space's name has 1 to 128 bytes and no control characters, and {name[:128]!r} is none")
+            raise StarlingError("invalid-space", f"a space's name must have 1 to 128 bytes and no control characters: {name[:128]!r}")
         self._cluster, self._sessions, self.name = cluster, sessions, name
 
     def __repr__(self) -> str:

@@ -36,7 +36,7 @@ def write(
     if lease is not None and lease != math.inf:
         body["lease"] = lease
     if at is not None and delay:
-        raise ValueError("a tuple shows after a delay or at a time, and not both")
+        raise ValueError("give `delay` or `at`, not both")
     if at is not None:
         body["at"] = at.timestamp() if isinstance(at, datetime.datetime) else at
     if delay:

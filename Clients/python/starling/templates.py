@@ -91,7 +91,7 @@ def _value(field: object) -> Any:
     if isinstance(field, Variable):
         return field.json
     if isinstance(field, (Pattern, type, range)):
-        raise TypeError(f"a tuple has values, and {field!r} belongs into a template")
+        raise TypeError(f"a tuple holds only values, but {field!r} belongs in a template")
     return to_json(field)
 
 
@@ -105,7 +105,7 @@ def _field(field: object) -> Any:
             return None if TYPES[field] is None else {"type": TYPES[field]}
         case range():
             if field.step != 1:
-                raise ValueError(f"{field} has steps, and a template matches all between its ends")
+                raise ValueError(f"{field} has a step, but a range in a template must have the step 1")
             return {"range": [field.start, field.stop], "open": True}
         case None:
             return {"type": "nil"}

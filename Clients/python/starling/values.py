@@ -27,15 +27,15 @@ def to_json(value: object) -> Any:
             try:
                 value.encode()
             except UnicodeEncodeError as problem:
-                raise ValueError(f"the text has half a character at {problem.start}, which cannot be written: {value[:100]!r}") from None
+                raise ValueError(f"the text has a lone surrogate at {problem.start}, which UTF-8 cannot encode: {value[:100]!r}") from None
             return str(value)
         case int():
             if not -(1 << 63) <= value < 1 << 63:
-                raise ValueError(f"{value} is beyond 64 bits")
+                raise ValueError(f"{value} does not fit in 64 bits")
             return int(value)
         case float():
             if not math.isfinite(value):
-                raise ValueError(f"{value} is no number that a tuple can hold")
+                raise ValueError(f"{value} is not a finite number")
             return float(value)
         case bytes() | bytearray():
             return {"bytes": b64encode(value).decode()}
@@ -43,9 +43,9 @@ def to_json(value: object) -> Any:
             return [to_json(item) for item in value]
         case dict():
             if wrong := [key for key in value if not isinstance(key, str)]:
-                raise TypeError(f"the keys of a map are strings, and {wrong[0]!r} is none")
+                raise TypeError(f"the keys of a map must be strings, not {wrong[0]!r}")
             return {"map": {key: to_json(item) for key, item in value.items()}}
-    raise TypeError(f"a tuple holds None, bool, int, float, str, bytes, lists and dicts, and no {type(value).__name__}: {value!r}")
+    raise TypeError(f"a tuple holds None, bool, int, float, str, bytes, lists and dicts, not {type(value).__name__}: {value!r}")
 
 
 def from_json(json: Any) -> Any:

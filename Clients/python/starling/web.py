@@ -173,4 +173,4 @@ class WebServer:
 def foreign(response: Response, refused: bool = False) -> Unreachable:
     """Returns the error for a response that comes from a proxy or another program."""
     seconds = response.retry_after or None
-    return Unreachable(f"it answers {response.status}, and not as a Starling server does", refused and not seconds, retry_after=seconds)
+    return Unreachable(f"it answers {response.status}, but not as a Starling server does", refused and not seconds, retry_after=seconds)

@@ -46,7 +46,7 @@ class Rules:
         check_seconds("limit", self.limit)
         check_seconds("keep", self.keep)
         if not isinstance(self.concurrency, int) or self.concurrency < 1:
-            raise ValueError(f"concurrency is a whole number from 1 on, and not {self.concurrency!r}")
+            raise ValueError(f"concurrency must be a positive integer, not {self.concurrency!r}")
 
 
 class Work:

@@ -38,7 +38,7 @@ Result = TypeVar("Result")
 CONNECTING = 6.0
 COMMAND, QUERY, KEEP_ALIVE, SUBSCRIBE = 1, 2, 4, 5
 REFUSED_KEY = (
-    "it does not hold the key that the client file lists, or wants one where there is none: name the cluster's present client file"
+    "it does not hold the key that the client file lists, or needs a key although none is listed: use the cluster's current client file"
 )
 
 
@@ -104,7 +104,7 @@ class NativeServer:
         except BaseException as error:
             link.close()
             if isinstance(error, TimeoutError):
-                raise Unreachable("it does not welcome us", reached=False) from None
+                raise Unreachable("it sent no welcome", reached=False) from None
             raise
         return link
 
@@ -312,7 +312,7 @@ class Link:
                 return self.break_off(Unreachable(REFUSED_KEY, refused=True, reached=False))
             if event in (zmq.EVENT_DISCONNECTED, zmq.EVENT_CLOSED, zmq.EVENT_CONNECT_RETRIED):
                 return self.break_off(
-                    Unreachable("it hung up" if self.welcome.done() else "it cannot be reached", reached=self.welcome.done())
+                    Unreachable("it closed the connection" if self.welcome.done() else "it cannot be reached", reached=self.welcome.done())
                 )
 
     def break_off(self, reason: Exception) -> None:

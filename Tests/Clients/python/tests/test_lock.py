@@ -99,7 +99,7 @@ class LockTests(unittest.IsolatedAsyncioTestCase):
 
         await asyncio.gather(*(hold() for _ in range(5)))
         self.assertEqual(await shared.acquire(float("inf")), shared.token)
-        with self.assertRaisesRegex(RuntimeError, "by this very object"):
+        with self.assertRaisesRegex(RuntimeError, "already held by this object"):
             await shared.acquire()
 
     async def test_a_lease_is_a_time(self):
@@ -122,7 +122,7 @@ class PlainLockTests(unittest.TestCase):
                 tokens.append(token)
 
         threads = [threading.Thread(target=hold) for _ in range(5)]
-        with shared, self.assertRaisesRegex(RuntimeError, "by this very object"):
+        with shared, self.assertRaisesRegex(RuntimeError, "already held by this object"):
             for thread in threads:
                 thread.start()
             shared.acquire()

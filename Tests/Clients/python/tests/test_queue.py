@@ -59,13 +59,13 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
         for options in wrong:
             with self.subTest(options), self.assertRaisesRegex(ValueError, next(iter(options))):
                 await self.queue.add("job", **options)
-        with self.assertRaisesRegex(TypeError, "a job is a string"):
+        with self.assertRaisesRegex(TypeError, "a job must be a string"):
             await self.queue.add({"url": "x"})
-        with self.assertRaisesRegex(ValueError, "field 1: the text has half a character"):
+        with self.assertRaisesRegex(ValueError, "field 1: the text has a lone surrogate"):
             await self.queue.add("\ud83d")
         with self.assertRaises(TypeError):
             await self.queue.add("job", dealy=5)
-        with self.assertRaisesRegex(ValueError, "and not both"):
+        with self.assertRaisesRegex(ValueError, "not both"):
             await self.queue.add("job", delay=5, at=5)
 
     async def test_many_jobs_are_added_by_few_requests(self):
@@ -417,7 +417,7 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
             with self.subTest(end):
                 self.assert_clean()
         await self.queue.add("job")
-        with self.assertRaisesRegex(TypeError, "a job's result is a string"):
+        with self.assertRaisesRegex(TypeError, "a job's result must be a string"):
             await self.queue.finish(await self.queue.take(0), 5)
         self.assertEqual(self.memory.all("q jobs"), [["job", "job"]])
 
@@ -473,7 +473,7 @@ class ScheduleTests(unittest.IsolatedAsyncioTestCase):
         self.assertEqual(await self.jobs(), ["weather"])
 
     async def test_what_is_no_schedule_is_refused(self):
-        with self.assertRaisesRegex(ValueError, "the minute is 0 to 59"):
+        with self.assertRaisesRegex(ValueError, "the minute must be 0 to 59"):
             await self.queue.schedule("report", "99 * * * *", "weather")
 
 

@@ -77,5 +77,5 @@ class LoopTests(unittest.TestCase):
             await client.space("letters").write(1)
             await asyncio.to_thread(asyncio.run, client.space("letters").write(2))
 
-        with self.assertRaisesRegex(RuntimeError, "connect in each anew"):
+        with self.assertRaisesRegex(RuntimeError, "call connect in each loop"):
             asyncio.run(write())

@@ -111,7 +111,7 @@ class SettingsTests(unittest.TestCase):
         self.environment["STARLING_TOKEN_FILE"] = self.write("token", "secret\n")
         self.assertEqual(self.find().token, "secret")
         self.write("token", "Bearer secret")
-        self.assert_refused("stands alone")
+        self.assert_refused("only a token")
         self.environment["STARLING_TOKEN_FILE"] = str(self.folder / "nowhere")
         self.assert_refused("nowhere", "STARLING_TOKEN_FILE")
 
