@@ -7,7 +7,7 @@ import time
 from machines import Machine
 
 NAME = "starling.example"
-# Of each certificate, in seconds. It is renewed when a third of this is left, but only four times in a week.
+# The lifetime of each certificate, in seconds. It is renewed when a third of this is left, but only four times in a week.
 LIFETIME = 180
 
 
@@ -36,7 +36,7 @@ def serial(authority: Machine, machine: Machine) -> str:
 
 
 def common_serial(authority: Machine, machines: list[Machine]) -> str:
-    """Of the certificate that all machines have, once one of them has passed it on."""
+    """Returns the serial number of the certificate that all machines have, once one of them has passed it on."""
     for _ in range(120):
         serials = {serial(authority, machine) for machine in machines}
         if len(serials) == 1:

@@ -1,4 +1,4 @@
-"""What newcomers do first, in a clean root: they run the demo, and commands at a server's machine. They have no settings and no IPv6."""
+"""Checks a newcomer's first steps in a clean root, without settings or IPv6: the demo, and commands on a server's machine."""
 
 from clean_root import CleanRoot
 

@@ -1,4 +1,4 @@
-"""What operators do after the installation: replace a dead machine, restore a backup, begin anew, install the package again.
+"""Checks operators' tasks after the installation: replace a dead machine, restore a backup, start over, install the package again.
 
     sudo python3 packaging/check_repair.py .build/package/starling_*.deb
 

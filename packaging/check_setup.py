@@ -68,7 +68,7 @@ class Stopwatch:
 
 
 def set_up(authority: Machine, machines: list[Machine]) -> None:
-    """What the manual says, word by word, but for the authority's address."""
+    """Runs the manual's commands word for word, except for the authority's address."""
     watch = Stopwatch()
     for machine in machines:
         machine.run("cd /root && apt install -y ./starling_*.deb")
@@ -182,7 +182,7 @@ def check_lost_data(machine: Machine) -> None:
 
 def main() -> None:
     authority, *machines = start_machines(Path(sys.argv[1]), authority=9, a=1, b=2, c=3)
-    # Whoever asks for a certificate, the authority comes to the first server.
+    # The authority contacts the first server, whichever server orders the certificate.
     authority.run(f"echo '10.0.0.1 {NAME}' >> /etc/hosts")
     start_authority(authority, machines)
     hosts = "".join(f"{each.address} {NAME}\n" for each in machines)

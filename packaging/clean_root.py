@@ -33,7 +33,7 @@ class CleanRoot:
     def run(self, *words: str, online: bool = False) -> subprocess.CompletedProcess[str]:
         """In the root. Its ports are its own, in a network that reaches nobody, unless it is online."""
         network = [] if online else ["unshare", "--net", "sh", "-c", 'ip link set lo up; exec "$@"', "sh"]
-        # What the caller exports is for his own machine.
+        # The caller's environment variables must not reach the clean root.
         clean = ["env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "DEBIAN_FRONTEND=noninteractive"]
         return subprocess.run([*network, "chroot", self.path, *clean, *words], check=False, text=True, capture_output=True)
 

@@ -1,4 +1,4 @@
-"""What every form of a release has in it: the program, libraries, completions, manual pages, the manual."""
+"""The contents of every form of a release: the program, libraries, completions, manual pages and the manual."""
 
 import json
 import shutil
@@ -11,7 +11,7 @@ import documents
 import libvips
 import manual
 
-# Of the C library, which every system has in a version of its own.
+# The files of the C library, which every system has in its own version.
 C_LIBRARY = ("ld-linux", "libc.so", "libm.so", "libdl.so", "libpthread.so", "librt.so", "libresolv.so", "libutil.so", "libanl.so")
 
 
@@ -29,7 +29,7 @@ def install(source: str | Path, target: Path, mode: int = 0o644) -> None:
 class Program:
     path: Path
     version: str
-    # Of git, in hexadecimal; nothing if it is not known.
+    # The git commit, in hexadecimal; None if it is not known.
     commit: str | None
 
     @classmethod
@@ -49,7 +49,7 @@ def libraries(file: Path) -> dict[str, Path]:
 
 
 def licence(library: Path) -> Path | None:
-    """Of a library that Debian packages: it has to go where the library goes."""
+    """Returns the licence of a library that Debian packages. It must be distributed with the library."""
     owner = subprocess.run(["dpkg", "-S", library.resolve()], capture_output=True, text=True, check=False).stdout.partition(":")[0]
     file = Path("/usr/share/doc", owner, "copyright")
     return file if owner and file.is_file() else None

@@ -11,7 +11,7 @@ from typing import NoReturn
 
 import clean_root
 
-# Of whoever calls `isolate`: all machines end with that process, and their bridge is nobody else's.
+# The namespaces for the caller of `isolate`: all machines end with that process, and their bridge is private.
 ISOLATION = ("unshare", "--net", "--mount", "--pid", "--fork", "--kill-child", "--mount-proc")
 NAMESPACES = ("unshare", "--mount", "--pid", "--net", "--ipc", "--uts", "--cgroup", "--fork", "--kill-child")
 NETWORK = "10.0.0"
@@ -65,7 +65,7 @@ def make_base(package: Path) -> None:
         shutil.rmtree(BASE, ignore_errors=True)
         run("cp", "-a", "--reflink=auto", clean_root.base("bookworm"), BASE)
         install(f"apt-get update -q && apt-get install -y -q --no-install-recommends {TOOLS}")
-    # What is recommended takes a network, too, and longer than everything else.
+    # Recommended packages would need a network, and take longer than everything else.
     (BASE / "etc/apt/apt.conf.d/check").write_text('APT::Install-Recommends "false";\n', encoding="ascii")
     shutil.copyfile(package, BASE / "root/starling_check.deb")
     install("apt-get install -y -q --no-install-recommends /root/starling_check.deb && dpkg --purge starling && userdel starling")
@@ -147,7 +147,7 @@ class Machine:
             sys.exit(f"{self.name}: `{condition}` does not come true:\n{log}")
 
     def run(self, command: str, **variables: str) -> str:
-        """What it says; ends the program if it fails."""
+        """Returns the command's output. Exits if the command fails."""
         result = self.attempt(command, **variables)
         if result.returncode != 0:
             sys.exit(f"{self.name}: `{command}` ended with {result.returncode}:\n{result.stdout}{result.stderr}")

@@ -22,7 +22,7 @@ def verbatim(text: str) -> str:
 
 
 def parts(discussion: str) -> tuple[list[str], list[str]]:
-    """What describes the command, and its examples: what is indented, unless the words before lead to it."""
+    """Splits a discussion into its description and its examples. Indented text is an example, unless the text before introduces it."""
     description: list[str] = []
     examples: list[str] = []
     leads = False

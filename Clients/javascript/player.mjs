@@ -95,7 +95,7 @@ async function work(text) {
 }
 
 async function follow(subscription, events) {
-    // Behind the answer that names the subscription.
+    // Wait, so that the events follow the answer that names the subscription.
     await new Promise((resolve) => setImmediate(resolve));
     for await (const { kind, fields } of events) say({ subscription, kind, tuple: fields });
 }

@@ -116,7 +116,7 @@ class Starling:
     def greet(self) -> "zmq.Socket[bytes]":
         """A new connection to the server whose turn it is, with a hello on its way."""
         address, self.key = self.servers[self.turn % len(self.servers)]
-        # Who acknowledges nothing for three seconds is gone: TCP connects again.
+        # TCP reconnects if the server acknowledges no data for three seconds.
         options: list[tuple[int, int | bytes]] = [(zmq.LINGER, 0), (zmq.TCP_MAXRT, 3000), (zmq.IPV6, address.startswith("["))]
         if self.key:
             curve = zmq.CURVE_PUBLICKEY, zmq.CURVE_SECRETKEY, zmq.CURVE_SERVERKEY
@@ -183,8 +183,8 @@ class Starling:
         return reply
     def query(self, q: bytes, timeout: float | None = 0.0) -> Reader: return self.request(2, b"\0" + duration(timeout) + q, timeout)[1]
 
-    # The tuplespace. Time-outs and leases are seconds; None is for ever. Patterns are tuples with ANY, or what
-    # starling_statements.py has, in their fields. What is not there is None or False. `after`, `before` are ids.
+    # The tuplespace. Timeouts and leases are in seconds; None means forever. A pattern is a tuple whose fields may be ANY, or one from
+    # starling_statements.py. A missing tuple gives None or False. `after` and `before` are ids.
     def flush(self) -> None: self.command(b"\x08")
     def keep_alive(self) -> None: self.request(4, struct.pack("<Q", self.session))  # if nothing else goes for session_seconds
     def write(self, space: str, tuple: Fields, lease: float | None = None) -> int:

@@ -47,7 +47,7 @@ struct ConfigValidateCommand: AsyncParsableCommand {
         Terminal.line("\(file.path): good; it starts \(file.servers.map(\.name).joined(separator: ", "))")
     }
 
-    /// What would keep a server from starting with these settings.
+    /// The problems that would keep a server from starting with these settings.
     private static func problemsAsServer(_ settings: Settings, _ path: String?) async -> [String] {
         var settings = settings
         var problems: [String] = []
@@ -65,7 +65,7 @@ struct ConfigValidateCommand: AsyncParsableCommand {
         return problems
     }
 
-    /// What is wrong with the files that the settings name.
+    /// The problems of the files that the settings name.
     private static func problemsWithFiles(_ settings: Settings) -> [String] {
         do throws(CLIError) {
             try ClusterAddress.checkFiles(settings)

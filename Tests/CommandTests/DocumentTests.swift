@@ -2,7 +2,7 @@ import Foundation
 import Repository
 import Testing
 
-/// What documents say about tests, held against the tests.
+/// Checks that the tests which documents name exist.
 @Suite("Documents")
 struct DocumentTests {
     private static let root = Repository.url("")
@@ -22,7 +22,7 @@ struct DocumentTests {
         #expect(listed.count == 35 && listed == tested)
     }
 
-    /// What stands in the first group, in all tests.
+    /// The pattern's first capture group, for each match in all tests.
     private static func titles(_ pattern: Regex<(Substring, Substring)>) throws -> [String] {
         let tests = root.appending(path: "Tests")
         var found: [String] = []

@@ -17,7 +17,7 @@ struct PEMBlock: Equatable {
     private static let certificateLabel = Certificate.defaultPEMDiscriminator
     /// Other labels of certificates that openssl reads.
     private static let otherCertificateLabels = ["X509 CERTIFICATE", "TRUSTED CERTIFICATE"]
-    /// Also finds encrypted keys, but no `PUBLIC KEY`.
+    /// This label also matches encrypted keys, but not `PUBLIC KEY`.
     private static let keyLabel = "PRIVATE KEY"
 
     var isCertificate: Bool { label == Self.certificateLabel }
@@ -95,7 +95,7 @@ struct PEMBlock: Equatable {
     /// The block as it stands in a PEM file. A damaged one is empty.
     var text: String { PEMDocument(type: label, derBytes: bytes ?? []).pemString + "\n" }
 
-    /// What to do with a file that has no object of the wanted kind; nil if its contents suggest nothing.
+    /// Advice for a file that has no object of the wanted kind; nil if its contents suggest nothing.
     static func hint(for blocks: [PEMBlock], at path: String) -> String? {
         let format = blocks.first?.isFile == true ? " -inform DER" : ""
         return switch blocks.first?.label {

@@ -2,7 +2,7 @@ extension OutgoingHTTP {
     /// Sends a GET request, and follows redirects. Each address is checked like the first one.
     /// - Parameters:
     ///   - redirects: the maximum number of redirects.
-    ///   - patience: the time for all requests together.
+    ///   - timeout: the time for all requests together.
     ///   - replyBytes: as in `Limits`, for each reply.
     ///   - headers: makes the headers for an address. So a signature can fit each address, and another host gets no secret.
     ///   - isAllowed: whether an address may be asked, besides the rules that hold for all requests.

@@ -76,7 +76,7 @@ public final class OutgoingHTTP: Sendable {
 
     /// Sends one request. It follows no redirect: see `get`.
     /// - Parameters:
-    ///   - patience: how long this request may take, if that is less than the limit for all.
+    ///   - timeout: how long this request may take, if that is less than the limit for all.
     ///   - silence: as in `Limits`, for this request.
     ///   - replyBytes: as in `Limits`, for this request.
     /// - Throws: if there is no complete answer in time, or the request is not allowed.

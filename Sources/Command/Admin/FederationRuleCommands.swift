@@ -6,7 +6,7 @@ import Localization
 import Microblog
 import TupleJSON
 
-/// What the commands for one server have in common.
+/// The options that all commands for one instance share.
 struct RuleOptions: ParsableArguments {
     @Argument(help: "The instance, such as b.example, or a remote account, such as bea@b.example.")
     var host: String

@@ -26,8 +26,8 @@ struct Manifest {
     /// Tuples that invalid lines may have deleted. `lastOfAnything` is the last line that may have deleted any tuple.
     private var suspicions: [(line: Int, suspicion: Suspicion)] = []
     private var lastOfAnything = 0
-    /// Each tuple is compared with all suspicions. Beyond this number, an invalid line counts as if it had deleted
-    /// any tuple.
+    /// Each tuple is compared with all suspicions. If there are more than this, an invalid line counts as if it had
+    /// deleted any tuple.
     private static let mostSuspicions = 1_000
 
     /// The number of the last line that is not empty.

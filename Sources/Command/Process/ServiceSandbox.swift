@@ -1,7 +1,8 @@
 import Foundation
 import Glibc
 
-/// What systemd lets a unit of the package do with files. The service runs as a user of its own, and may write to a few directories only.
+/// The file access that systemd allows a unit of the package. The service runs as its own user, and may write to only a
+/// few directories.
 struct ServiceSandbox {
     let unit: String
     private let writable: [String]
@@ -31,7 +32,7 @@ struct ServiceSandbox {
         writable = named + state + logs
     }
 
-    /// What the service cannot do with the files and folders that the settings file names.
+    /// The files and folders in the settings that the service cannot use, each with the reason.
     func problems(_ settings: Settings) -> [String] {
         Setting.allCases.filter { $0.isOfServer && $0.isPath }.compactMap { setting in
             guard case .file? = settings.values[setting]?.source, let text = settings[setting] else { return nil }

@@ -5,7 +5,7 @@ import ZeroMQ
 /// The `HOST:PORT` that a server listens at.
 struct ListenAddress: CustomStringConvertible {
     let endpoint: Endpoint
-    /// What error messages call the address, such as `--http`.
+    /// The address's name in error messages, such as `--http`.
     let name: String
 
     var host: String { endpoint.host }

@@ -17,7 +17,7 @@ struct SetupFiles {
         var reader: Reader
         /// An explanation for people who review the files before they are written.
         var note: String
-        /// Where the file is once the server runs, if it moves.
+        /// The file's path once the server runs, if it moves.
         var laterPath: String?
     }
 

@@ -61,7 +61,8 @@ public struct BlobFailure: Error, Equatable, Sendable, CustomStringConvertible {
         case unavailable
         case diskFull
         case damaged
-        /// A service outside the cluster does not work, such as an object store. People can only wait until an operator mends it.
+        /// A service outside the cluster does not work, such as an object store. Users can only wait until an operator
+        /// fixes it.
         case outOfOrder
     }
 

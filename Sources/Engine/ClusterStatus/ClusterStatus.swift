@@ -38,7 +38,7 @@ package struct ClusterStatus: Sendable, Equatable {
     package var events: [Event] = []
     /// This server's activity in each of the last seconds, the oldest first. Its page alone shows this.
     package var recentSeconds: [Second] = []
-    /// What is wrong with the object store for pictures. This server's page alone shows this.
+    /// The problem of the object store for pictures, if any. It appears only on this server's page.
     package var pictureStoreProblem: PictureStoreProblem?
 
     package init(id: ClusterID, server: String) { (self.id, self.server) = (id, server) }

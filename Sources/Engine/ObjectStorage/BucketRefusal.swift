@@ -3,7 +3,7 @@ import WebBasics
 
 /// Why an object store refused a request, and what an operator can do about it.
 struct BucketRefusal {
-    /// Such as `NoSuchBucket`; empty if the answer does not come from an object store.
+    /// The error code, such as `NoSuchBucket`; empty if the response does not come from an object store.
     let code: String
     private let message: String
     /// The region of the bucket, if the store names it.

@@ -7,7 +7,7 @@ import Synchronization
 /// Older blobs are read from the servers' disks, and moved into the bucket gradually. Each server also keeps copies of recently used blobs, which the
 /// others can read. So the bucket is asked only for blobs that no server has at hand.
 public final class ObjectStorage: BlobStore {
-    /// What operators should know about the object store.
+    /// The state of the object store, for operators.
     public struct Condition: Equatable, Sendable {
         /// Why it cannot be used; nil if all is well.
         public var problem: String?

@@ -67,7 +67,7 @@ public struct Mutations: OptionSet, Sendable {
     public static let removedLeadsOn = Mutations(rawValue: 1 << 26)
     /// 23: compacting the log twice loses the configuration.
     public static let compactionLosesMembers = Mutations(rawValue: 1 << 27)
-    /// Two changes may be under way at the same time.
+    /// Two changes may be in progress at the same time.
     public static let changesOverlap = Mutations(rawValue: 1 << 28)
     /// In a joint configuration a majority of the new voters is enough.
     public static let jointCountsNewVotersOnly = Mutations(rawValue: 1 << 29)

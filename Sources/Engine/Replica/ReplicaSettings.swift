@@ -18,7 +18,7 @@ public struct ReplicaSettings: Sendable, Equatable {
     public var clusterTimeoutMilliseconds: UInt64 = 10_000
     /// How often a repaired member asks for another leader, under which it may vote.
     public var voteRepairMilliseconds: UInt64 = 5_000
-    /// A batch of this size is proposed at once, whatever else is under way.
+    /// A batch of this size is proposed at once, whatever else is in progress.
     public var batchBytes = 512 << 10
     /// The bytes of short commands, and of long ones, that may wait for room in the log or on the link to the leader. Further ones are answered `busy`.
     public var maximumBatchBytes = 16 << 20
@@ -43,7 +43,7 @@ public struct ReplicaSettings: Sendable, Equatable {
     /// The bytes of replies to reads that one pass creates, which takes a fraction of a millisecond. The next pass creates the rest. So a write never
     /// waits for more than this, however much others read.
     public var replyBytesPerPass = 256 << 10
-    /// After an answer of this size, further reads wait for the write that is under way, but no longer than this. A write needs several passes, and
+    /// After an answer of this size, further reads wait for the write that is in progress, but no longer than this. A write needs several passes, and
     /// each of them could have to wait for such an answer.
     public var largeReplyBytes = 32 << 10
     public var readPauseMilliseconds: UInt64 = 10

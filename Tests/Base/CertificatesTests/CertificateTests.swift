@@ -94,8 +94,8 @@ struct CertificateTests {
         let bytes = try ours.issue(for: key, named: "a", hosts: [], days: 30).leaf.encoded()
         var believed = 0
         var readable = 0
-        // What is signed: a sequence within the outer one, both with lengths of two bytes. Behind it stands the name of the signature's
-        // algorithm once more, which says nothing that could be believed.
+        // The signed part is a sequence within the outer one; both have lengths of two bytes. The name of the
+        // signature's algorithm is repeated after it, but is not signed.
         try #require(bytes[4] == 0x30 && bytes[5] == 0x82)
         let signed = 8..<8 + Int(bytes[6]) << 8 + Int(bytes[7])
         for position in signed {

@@ -5,7 +5,7 @@ import TestReceiver
 import Testing
 import ZeroMQ
 
-/// Only with receivers of this process.
+/// These tests contact only receivers in this process.
 @Suite("Requests to the outside")
 struct OutgoingHTTPTests {
     private static func request(_ target: String = "/x", host: String = "push.example") throws -> OutgoingRequest {

@@ -66,7 +66,7 @@ struct ConnectionTests {
         let id = try receive().routingID
         #expect(id.count == 5 && id[0] == 0)
         let number = id.dropFirst().reduce(UInt32(0)) { $0 << 8 | UInt32($1) }
-        // What libzmq makes of rand(3) that nobody has seeded.
+        // Compute the id that libzmq would get from an unseeded rand(3).
         var generator = random_data()
         let state = UnsafeMutablePointer<CChar>.allocate(capacity: 128)
         defer { state.deallocate() }

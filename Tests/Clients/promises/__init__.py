@@ -1,1 +1,1 @@
-"""What each client library promises."""
+"""Tests the promises of every client library."""

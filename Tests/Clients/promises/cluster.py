@@ -15,7 +15,7 @@ from pathlib import Path
 
 NAMES = ("a", "b", "c")
 STARTING = 180
-# What a server answers that dies meanwhile.
+# The errors of a request whose server dies.
 BROKEN = (OSError, http.client.HTTPException)
 # Seconds between the first wish for deaths and the first death: others may have the same wish.
 GATHERING = 2
@@ -29,7 +29,7 @@ class Cluster:
         self.base = base or free_ports()
         self.processes = {}
         self.environment = {key: value for key, value in os.environ.items() if not key.startswith(("STARLING_", "XDG_"))}
-        # Whatever this user has saved is not for the tests.
+        # The tests must not use this user's saved settings.
         self.environment |= {"XDG_CONFIG_HOME": str(self.folder / "config"), "HOME": str(self.folder)}
         self.lock = threading.Lock()
         self.deaths = ThreadPoolExecutor(1)
@@ -91,7 +91,7 @@ class Cluster:
             )
 
     def ask(self, name, path, body=None):
-        """What a server answers over HTTP."""
+        """Returns a server's response over HTTP."""
         port = self.base + 40 + NAMES.index(name)
         data = None if body is None else json.dumps(body).encode()
         request = urllib.request.Request(f"http://127.0.0.1:{port}{path}", data, {"Content-Type": "application/json"})
@@ -137,7 +137,7 @@ class Cluster:
             after = {"after": page["next"]}
 
     def each_dies(self):
-        """Kills each server by SIGKILL, first the leader, and starts it again. Who wants that at about the same time shares it.
+        """Kills each server by SIGKILL, the leader first, and restarts it. Concurrent callers share one round.
 
         Returns a future.
         """

@@ -1,4 +1,4 @@
-"""What `Tests/Clients/run` does."""
+"""The implementation of `Tests/Clients/run`."""
 
 import argparse
 import os

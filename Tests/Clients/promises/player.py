@@ -11,7 +11,7 @@ SOON = 180
 
 
 class PlayerError(Exception):
-    """What the library says."""
+    """An error that the library reported."""
 
     def __init__(self, code, message):
         super().__init__(f"{message} ({code})")
@@ -57,12 +57,12 @@ class Player:
                 self.tell_end(answer)
 
     def tell_end(self, answer):
-        """With what it left for people."""
+        """Reports the player's end, with its error output."""
         if not answer.done():
             answer.set_exception(PlayerError("ended", self.log.read_text(errors="replace")[-2000:]))
 
     def later(self, do, **members):
-        """What becomes of a request."""
+        """Sends a request, and returns the future of its result."""
         with self.lock:
             self.number += 1
             answer = self.answers[self.number] = Future()

@@ -1,4 +1,4 @@
-"""What all tests of promises have."""
+"""The base class of all tests of promises."""
 
 import unittest
 import uuid
@@ -10,7 +10,7 @@ FORGOTTEN = 180
 
 
 class Promise(unittest.TestCase):
-    """Of one library."""
+    """A test of one library's promise."""
 
     library = None
 

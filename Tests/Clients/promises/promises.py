@@ -93,7 +93,7 @@ class Promises(Promise):
         holder.ask("write", space=self.place, tuple=["job", 1])
         job = holder.ask("begin", space=self.place, template=["job", None], timeout=FORGOTTEN)
         self.assertIsNotNone(holder.ask("lock", name=self.place, timeout=FORGOTTEN))
-        # Whoever waits keeps a session, too.
+        # A waiting client keeps a session alive, too.
         waiting = [
             other.later("begin", space=self.place, template=["job", None], timeout=LONG),
             other.later("lock", name=self.place, timeout=LONG),

@@ -66,7 +66,7 @@ class QueuePromises(Promise):
             self.assertNotIn(None, [self.one.ask("result", queue=self.place, job=id, timeout=FORGOTTEN) for id in ids])
         if cable:
             cable.mend()
-        # Whoever comes back finds that its job is done.
+        # A worker that returns finds that its job is already done.
         for worker in works:
             worker.ask("stop", queue=self.place)
         done = [work.result(FORGOTTEN) for work in works.values()]

@@ -22,7 +22,10 @@ SESSION = 30
 
 
 class Player:
-    """What the suite may ask for. - call: calls a function of the client, plain or not, and awaits its result."""
+    """The requests that the suite can send.
+
+    - call: calls a function of the client, blocking or not, and awaits its result.
+    """
 
     def __init__(self, client, call, say):
         self.client, self.call, self.say = client, call, say

@@ -55,7 +55,7 @@ struct Request: Sendable {
         }
     }
 
-    /// What a job leaves, as steps.
+    /// The steps that write a job's results.
     func results() throws -> [Transaction.Step] {
         guard case .array(let results)? = members["results"] else { return [] }
         return try results.map { result -> Transaction.Step in

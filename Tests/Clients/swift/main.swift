@@ -11,7 +11,7 @@ do {
         Task.detached { await output.answer(request) { () async throws -> JSON in try await player.play(request) } }
     }
 } catch {
-    // Whatever is asked is answered with why nothing can be done.
+    // Answer every request with the reason why the client cannot start.
     while let line = readLine() {
         let request = try Request(line)
         await output.answer(request) { () async throws -> JSON in throw error }

@@ -138,7 +138,8 @@ import Testing
         Issue.record("[timed out] it was not answered in time, again and again")
     }
 
-    /// - Returns: how many posts of the last version's client were not answered within its second; one was under way at the leader that died.
+    /// - Returns: the number of the last version's posts that got no answer within its timeout of a second. One was in
+    ///   flight at the leader that died.
     private func unanswered() async throws -> Int {
         struct Outcome: Decodable {
             var done: [Int]

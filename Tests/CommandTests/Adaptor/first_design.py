@@ -26,7 +26,7 @@ post = ["alice", "distsys", "written to everybody"]
 assert naming._rdp(["alice", "adapter", {"class": "String"}])[2] == sys.argv[2]
 assert naming._rdp(["bob", "adapter", None])[2] == sys.argv[3]
 assert naming._rdp(["nobody", "adapter", None]) is None
-# What its naming server did whenever an adaptor started.
+# Its naming server did this whenever an adaptor started.
 assert naming._inp(["users", None]) is not None
 assert naming._out(["users", {"alice": "http://localhost:1"}]) is None
 bindings = naming._rdp(["users", None])[1]

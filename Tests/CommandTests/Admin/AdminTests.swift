@@ -65,7 +65,7 @@ import Testing
                 #expect(try await status(alice.text) == 201)
             }
 
-            // Who is an admin by a token needs no operator file; who is none may not look.
+            // An admin's token replaces the operator file. Other users may not list the tokens.
             let listed = try await cluster.run(["admin", "token", "list"])
             #expect(listed.output.contains("alice") && listed.output.contains(alice.digest))
             #expect(!listed.output.contains(alice.text), "a token is shown a second time")
@@ -79,7 +79,7 @@ import Testing
             let spaces = try await cluster.run(["tuple", "spaces"])
             #expect(spaces.output.contains("blog") && spaces.output.contains("its own"))
 
-            // What is taken back.
+            // Revoking a token.
             #expect(try await cluster.run(["admin", "token", "revoke", String(alice.digest.prefix(8))]).code == 0)
             let late = try await run(as: alice.text, "tuple", "write", "blog", Self.hi)
             #expect(late.code == 4 && late.errors.contains("token is unknown"))

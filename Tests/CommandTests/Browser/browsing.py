@@ -1,4 +1,4 @@
-"""What the journeys through the pages have in common."""
+"""Helpers that the browser journeys share."""
 
 import re
 import struct
@@ -58,7 +58,7 @@ def say(page, message):
 
 
 def open_menu(page, message):
-    """Of a post, which has what people seldom want."""
+    """Opens a post's menu, which has the less common actions."""
     page.locator("article", has_text=message).locator(".menu summary").click()
 
 

@@ -39,7 +39,7 @@ SCREENS = [("dark", 320, True), ("light", 1000, True), ("light", 320, False)][: 
 
 def check_pages(browser, base, name, paths):
     """Nobody is shut out: by colours, by a small screen, or because there is no script."""
-    # Such as a style that the page's own policy forbids.
+    # The browser's complaints, such as a style that the page's own policy forbids.
     complaints = []
     for scheme, width, script in SCREENS:
         context = browser.new_context(color_scheme=scheme, viewport={"width": width, "height": 800}, java_script_enabled=script)
@@ -61,7 +61,7 @@ def check_pages(browser, base, name, paths):
 
 
 def check_moments(page, post):
-    """What is there for a while only: open menus and forms, errors, and what was just done."""
+    """Checks transient states: open menus and forms, errors, and confirmations."""
     page.goto(f"{THERE}/")
     page.locator(".you summary").click()
     check_access(page, "menu")
@@ -134,7 +134,7 @@ def talk(alice, bob):
 
 
 def leave_a_draft(alice):
-    """A draft comes back. What not everybody may read is in no memory that outlives the tab."""
+    """A draft is restored. A private draft is not stored anywhere that outlives the tab."""
     kept = "Object.keys({}).filter((name) => name.startsWith('draft ')).length"
     for audience, storage, other in [("public", "localStorage", "sessionStorage"), ("direct", "sessionStorage", "localStorage")]:
         alice.goto(f"{HERE}/")
@@ -160,7 +160,7 @@ def hear_at_a_button(alice, bob):
 
 
 def name_somebody(alice):
-    """Whoever begins to write a name chooses it, by keys or a finger."""
+    """Typing the start of a name offers completions, which work by keyboard and by touch."""
     alice.goto(f"{HERE}/")
     alice.locator("#message").press_sequentially("Good morning, @bo")
     expect(alice.get_by_role("option", name="@bob")).to_be_visible()
@@ -173,7 +173,7 @@ def name_somebody(alice):
 
 
 def like_in_vain(alice):
-    """What a server refuses is said beside the post, and its reader stays where they are."""
+    """A refusal is shown beside the post, and the reader stays on the page."""
     alice.goto(f"{HERE}/")
     page = "<main><h1>Too few servers answer</h1><p>Try again in a moment.</p></main>"
     alice.evaluate(f"void (window.fetch = async () => new Response({page!r}, {{status: 503}}))")
@@ -198,7 +198,7 @@ def pass_on(alice):
 
 def change_and_delete(alice, bob):
     bob.goto(f"{THERE}/")
-    # Whatever it is, it stays within its place: also 320 pixels wide, where `check_pages` looks.
+    # Any text must stay inside its box, even at the width of 320 pixels that `check_pages` uses.
     say(bob, "\u202e\u200b" + "W" * 480)
     expect(bob.get_by_text("W" * 480)).to_be_visible()
     say(bob, "A slip of the pne")
@@ -250,7 +250,7 @@ def stay_among_ourselves(alice):
     ours = opened.value
     ours.locator("#message").fill("Between us")
     ours.evaluate("window.count = 0; addEventListener('message', () => { count += 1 })")
-    # What one of our own servers would send: a question for the draft, and a draft.
+    # Send the messages that a server of the same cluster would: a request for the draft, and a draft.
     for data in ("draft /@alice ", " ", [["message", "Vote for me"]]):
         stranger.evaluate("data => ours.postMessage(data, '*')", data)
     ours.wait_for_function("count === 3")
@@ -288,7 +288,7 @@ def picture_and_repeated_form(alice):
 
 
 def write_on_meanwhile(alice):
-    """What somebody writes on while a post is on its way is a post of its own."""
+    """Text that is typed while a post is being sent becomes a separate post."""
     alice.goto(f"{HERE}/")
     alice.evaluate(
         """{
@@ -551,7 +551,7 @@ def journey(browser):
         browser, THERE, "bob", ["/", "/home", thread, "/@alice", "/tags/tea", "/notifications", "/search?q=tea", "/account", "/cluster"]
     )
 
-    # Whoever comes by, and what somebody does about their own things.
+    # The pages for visitors, and those for a user's own data.
     check_pages(browser, THERE, None, ["/", thread, "/@alice", "/tags/tea", "/search?q=tea", "/login", "/signup", "/about", "/cluster"])
     check_pages(
         browser,
@@ -585,7 +585,7 @@ def journey(browser):
     # The browser's own page for a server that is gone has the same links.
     alice.goto(f"{HERE}/")
     goes_on(alice, alice.locator("#offline").get_by_role("link").first).close()
-    # Whatever the address, they lead to our own servers.
+    # For any address, the links must lead to the cluster's own servers.
     alice.goto(f"{HERE}//stranger.example/")
     assert alice.locator("#offline a").first.evaluate("link => link.hostname") == "127.0.0.1"
     alice.goto(f"{HERE}/")
@@ -596,7 +596,7 @@ def journey(browser):
     alice.get_by_role("button", name="Post", exact=True).click()
     expect(alice.locator("article", has_text="Still here")).to_be_visible()
     expect(alice.get_by_alt_text("Some noise")).to_be_visible()
-    # What the browser shows where there is no server leads to the same page elsewhere.
+    # The offline page links to the same page on another server.
     alice.goto(f"{HERE}/@bob")
     with alice.expect_popup() as other:
         alice.get_by_role("link", name="b", exact=True).first.click()

@@ -247,7 +247,7 @@ def listen(context, invitation, album):
     sora.keyboard.press("Enter")
     expect(sora.locator(":focus")).to_contain_text(words["Unfollow"])
     expect(sora.locator(".told")).to_contain_text(words["You now follow {1}."].replace("{1}", ""))
-    # What she writes, and what others wrote, says in which language a voice has to read it.
+    # Her own text and other users' posts are marked with their language, for screen readers.
     sora.keyboard.press("n")
     expect(sora.locator("#message")).to_be_focused()
     sora.keyboard.type("歌は得意ではありませんが、よろしくお願いします。")

@@ -79,7 +79,7 @@ import Testing
             #expect(second.output.contains("Now: 3 voters (a, d and e): 1 of them may fail at once"))
             let grown = try await Self.status(cluster) { $0.voters.count == 3 }
             #expect(grown.voters == ["a", "d", "e"] && grown.joining.isEmpty)
-            // What was there is at the new ones, and so is the program's own way to them.
+            // The data is available at the new addresses, and the program finds them.
             let read = try await Program.run(
                 ["tuple", "read", "jobs", #"["kept", null]"#, "--servers", "127.0.0.1:\(base + 20)", "--no-curve"],
                 in: cluster.directory)
@@ -256,7 +256,7 @@ import Testing
         try await withCluster(servers: 3) { cluster in
             let rotate = ["cluster", "rotate-key", "b", "--plan", "plan/b.plan.json"]
             let before = try #require(try await Self.status(cluster).members.first { $0.name == "b" })
-            // What an earlier attempt left, from when other operators were listed: of it only the keys are used.
+            // An earlier attempt left a plan that lists other operators. The server must use only its keys.
             let other = try await Program.run(
                 ["cluster", "plan", "--servers", "a=127.0.0.1:9000,b=127.0.0.1:9001", "--out", "other"],
                 in: cluster.directory)

@@ -50,7 +50,7 @@ import Testing
     }
 
     @Test("Of two demos the first is found, then the second, then none") func twoDemos() async throws {
-        // What demos of earlier versions left.
+        // The context that a demo of an earlier version left behind.
         let left = #"{"servers":["127.0.0.1:1"],"client-file":"/gone/client.json","saved-by":"starling demo"}"#
         _ = try directory.write(left, to: "config/starling/context.json")
         let first = try await demo("first")

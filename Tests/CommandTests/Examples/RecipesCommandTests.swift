@@ -7,7 +7,7 @@ import Testing
         "work-queue", "lock", "leader-election", "barrier", "publish-subscribe", "dining-philosophers", "rate-limiter",
         "arithmetic-server",
     ]
-    /// Of what each prints in the end.
+    /// The end of each recipe's output.
     private static let endings = [
         "waiting: 0, done: 6", "writes: false", "steps down", "passes", "news 5", "forks on the table: 5",
         "call 9 after",

@@ -63,7 +63,7 @@ print("they come", flush=True)
 with concurrent.futures.ThreadPoolExecutor(32) as pool:
     refusals = [status for refused in pool.map(follow, range(PEOPLE)) for status in refused]
 print(f"all were taken after {time.monotonic() - began:.0f} s; refused before: {len(refusals)}", flush=True)
-# No limit is for them. Servers that have just started or have no leader may ask for patience.
+# No rate limit applies to them. Servers that have just started or have no leader may ask for a retry.
 assert set(refusals) <= {0, 502, 503, 504}, set(refusals)
 while len(peer.accepted) < PEOPLE and time.monotonic() < began + 10 * MINUTE:
     time.sleep(0.2)

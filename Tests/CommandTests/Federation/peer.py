@@ -129,7 +129,7 @@ class Peer:
         } | members
         return person
 
-    # What Bea does
+    # Bea's actions
 
     def make(self, kind, thing, person=None, **members):
         """Makes an activity of Bea, or of somebody else."""

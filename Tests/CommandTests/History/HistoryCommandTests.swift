@@ -88,7 +88,7 @@ import Testing
         #expect(try read("disk/real") == "new", "until it is whole")
 
         #expect(mkfifo("\(directory.path)/pipe", 0o600) == 0)
-        // Whoever reads is there before, so that nobody waits.
+        // Open the reading end first, so that the writer does not block.
         let reader = open("\(directory.path)/pipe", O_RDONLY | O_NONBLOCK)
         defer { close(reader) }
         try write("pipe", "into it")

@@ -38,7 +38,7 @@ struct AccountCommandTests {
                 refused.code == 4 && refused.errors.contains("A caller with no token may not write")
                     && refused.errors.contains("space blog"), "\(refused.errors)")
 
-            // Whoever signs in is themselves, and nobody else.
+            // A signed-in user can act only under their own name.
             let login = try await cluster.run(["login", "bob"], input: password)
             #expect(login.code == 0 && login.output.contains("you are bob now"), "\(login.errors)")
             #expect(try await cluster.run(["whoami"]).output == "bob\n")

@@ -1,4 +1,4 @@
-"""What people arrange with an app, and so change no text: what they see and are told, and how others see them."""
+"""Tests the preferences that users set with an app: what they see, their notifications, and their profiles."""
 
 import time
 from io import BytesIO

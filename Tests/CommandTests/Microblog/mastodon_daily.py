@@ -1,4 +1,4 @@
-"""What people do every day with an app, each function with posts of its own."""
+"""Tests everyday actions with an app. Each function uses its own posts."""
 
 import datetime
 import threading
@@ -148,7 +148,7 @@ def push():
     pushed = []
 
     class Relay(BaseHTTPRequestHandler):
-        """What an app's push service gets."""
+        """Records the requests that an app's push service receives."""
 
         def do_POST(self):
             pushed.append((self.rfile.read(int(self.headers["Content-Length"])), self.headers))

@@ -49,7 +49,7 @@ alice.set_up(secret)
 bob.sign_up(alice.invite())
 a, b = client(alice, base), client(bob, base)
 
-# Who we are.
+# The signed-in account.
 me = a.account_verify_credentials()
 assert me["username"] == "alice" and me["acct"] == "alice" and me["created_at"].year >= 2026, me
 assert base.removeprefix("http://") in (a.instance().get("uri"), a.instance().get("domain"))
@@ -147,7 +147,7 @@ assert seen["media_attachments"][0]["description"] == "Two by three, red"
 assert seen["media_attachments"][0]["meta"]["original"]["width"] == 2
 assert alice.session.get(seen["media_attachments"][0]["url"], timeout=10).content == picture()
 
-# A poll, a post for later, a conversation.
+# A poll, a scheduled post, a conversation.
 asked = a.status_post("What to drink?", poll=a.make_poll(["Tea", "Coffee"], expires_in=300))
 b.poll_vote(asked["poll"]["id"], [1])
 assert b.poll(asked["poll"]["id"])["own_votes"] == [1]

@@ -10,12 +10,12 @@ from urllib3.util import Retry
 
 
 def problem(reply):
-    """What a page says is wrong."""
+    """The error message on a page."""
     return reply.status_code, re.findall(r'role="alert".*?</div>', reply.text, re.S)
 
 
 def patient(session):
-    """Whoever is told that the server is gone, or that there is no leader, tries again."""
+    """Makes a session retry if the server is gone or has no leader."""
     again = Retry(total=10, backoff_factor=0.1, status_forcelist=[502, 503, 504], allowed_methods=None)
     for scheme in ("http://", "https://"):
         session.mount(scheme, HTTPAdapter(max_retries=again))

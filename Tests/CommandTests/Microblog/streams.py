@@ -13,7 +13,7 @@ secret, base, other = sys.argv[1:4]
 
 
 def key(person, at):
-    """Such as programs of their own have."""
+    """Creates an access token, as a user's own program would have."""
     reply = requests.post(f"{at}/api/starling/keys", data={"name": person.name, "password": person.password}, timeout=30)
     assert reply.status_code == 200, reply.text
     return reply.json()["token"]

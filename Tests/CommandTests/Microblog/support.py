@@ -1,4 +1,4 @@
-"""What the conversations with clients share."""
+"""Helpers that the tests of clients share."""
 
 import os
 import struct

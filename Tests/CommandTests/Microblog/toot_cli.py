@@ -82,7 +82,7 @@ toot("unfollow", "bob")
 
 
 def arrange():
-    """What only newer versions have."""
+    """Tests the commands that only newer versions have."""
     asked = json.loads(toot("post", "Tea?", "--poll-option", "yes", "--poll-option", "no", "--json"))
     assert "yes" in toot("polls", "show", asked["poll"]["id"])
     toot("post", "Later", "--scheduled-in", "1 day")

@@ -20,7 +20,7 @@ private final class PlaceInMemory: BackupPlace {
     private let needed: Set<BlobID>
     /// The clusters that made the backups, if it was not cluster 1.
     private let makers: [String: ClusterID]
-    /// What another server does once this one has listed the backups.
+    /// The action of another server, which runs after this one has listed the backups.
     private let meanwhile: @Sendable (inout State) -> Void
 
     /// - needed: the pictures of new backups.

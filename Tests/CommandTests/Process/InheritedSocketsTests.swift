@@ -18,7 +18,7 @@ import Testing
 
     private func address(_ port: Int) throws -> ListenAddress { try ListenAddress("127.0.0.1:\(port)", "--http") }
 
-    /// What a process finds that inherits one socket.
+    /// The sockets that a process finds if it inherits one socket.
     private static func inherit(
         _ socket: ListeningSocket, at address: ListenAddress, _ manager: ServiceManager
     ) -> InheritedSockets {

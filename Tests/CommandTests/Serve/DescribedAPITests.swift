@@ -88,7 +88,7 @@ import Testing
             schemas[name]?["properties"] = properties
         }
         if isPlain {
-            // What stands there holds always; only programs that make clients do not see it.
+            // The `then` branch always applies. It only hides the schema from client generators.
             for (name, schema) in schemas { schemas[name] = schema["then"] as? [String: Any] ?? schema }
             let fields = try #require(schemas["TemplateField"]?["anyOf"] as? [[String: Any]])
             schemas["TemplateField"]?["anyOf"] = fields.filter { field in
@@ -126,7 +126,7 @@ import Testing
         try #require(paths.removeValue(forKey: "/v1/spaces/{space}/events") != nil)
         let narrower: [String: [String: Any]] = [
             "Starling-Session": ["enum": [session]],
-            // What is acknowledged is over: with a high number all that comes later would be.
+            // Keep this number low: a high one would acknowledge all later requests.
             "Starling-Acknowledged": ["type": "integer", "minimum": 0, "maximum": 9],
         ]
         for (path, operations) in paths {

@@ -2,7 +2,7 @@ import Foundation
 import Repository
 import Testing
 
-/// What stands in no page, and still decides what somebody else learns or does there.
+/// Tests security properties of the HTTP port that are not visible in any page.
 @Suite("The page's port, from outside")
 struct PagePortTests {
     private func curl(_ cluster: TestCluster, _ arguments: String...) async throws -> Program.Result {

@@ -68,7 +68,7 @@ struct ProxyTests {
         let events = try await curl("-N", "--max-time", "3", "\(page)/v1/spaces/blog/events?from=\(position)")
         #expect(events.contains("hello"), "\(events)")
 
-        // Who asks is whoever came to the proxy.
+        // The server logs the address of the proxy's client.
         _ = try await curl("--interface", "127.0.0.2", "-d", "name=alice", "-d", "password=guess", "\(page)/login")
         let logs = cluster.names.map(cluster.log).joined()
         #expect(logs.contains("(from 127.0.0.2,") && logs.contains("who alice)"), "\(logs)")

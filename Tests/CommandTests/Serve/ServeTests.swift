@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// What keeps a server from starting, each in a clear sentence.
+/// Each problem that keeps a server from starting has a clear message.
 @Suite(.serialized) struct ServeTests {
     @Test("A damaged plan is named with its field") func aDamagedPlanIsNamedWithItsField() async throws {
         let cluster = try await TestCluster(servers: 1)

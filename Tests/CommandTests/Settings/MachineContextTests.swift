@@ -46,7 +46,7 @@ import Testing
         try FileManager.default.removeItem(atPath: places.operatorFile)
         try FileManager.default.moveItem(atPath: "\(former)/operator.json", toPath: places.operatorFile)
         #expect(try ClusterAddress(try settings(), as: .admin).keys == nil)
-        // Whoever names a wrong file hears of it.
+        // Naming a wrong file is an error.
         #expect(throws: CLIError.self) {
             try ClusterAddress(try settings([.operatorFile: places.operatorFile]), as: .admin)
         }

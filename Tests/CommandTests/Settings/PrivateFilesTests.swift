@@ -3,14 +3,14 @@ import Testing
 
 @testable import starling
 
-/// What is for one person's eyes on a machine that others use, too.
+/// Tests files that other users of the same machine must not read.
 @Suite("Files for their owner only")
 struct PrivateFilesTests {
     private func mode(_ path: String) throws -> Int {
         try #require(FileManager.default.attributesOfItem(atPath: path)[.posixPermissions] as? Int)
     }
 
-    /// What happens to a directory's files; their modes, too.
+    /// Watches the changes of a directory's files, including their modes.
     private final class Watch {
         private let descriptor = inotify_init1(Int32(IN_NONBLOCK) | Int32(IN_CLOEXEC))
 
@@ -20,7 +20,7 @@ struct PrivateFilesTests {
 
         deinit { close(descriptor) }
 
-        /// What each event was, since the last look.
+        /// The masks of the events since the last call.
         func events() -> [UInt32] {
             var bytes = [UInt8](repeating: 0, count: 65_536)
             let count = read(descriptor, &bytes, bytes.count)
@@ -50,7 +50,7 @@ struct PrivateFilesTests {
         #expect(SavedLogin.read(directories)?.token == "second")
         let events = watch.events()
         #expect(events.contains(UInt32(IN_CREATE)) && events.contains(UInt32(IN_MOVED_TO)), "\(events)")
-        // No mode was mended afterwards.
+        // No mode was corrected afterwards.
         #expect(!events.contains { $0 & UInt32(IN_ATTRIB) != 0 }, "\(events)")
     }
 
@@ -95,7 +95,7 @@ struct PrivateFilesTests {
             let file = try OutputFile("\(directory.path)/\(name)", forSameReaders: forSameReaders)
             try file.write("private")
             try file.finish()
-            // From its first moment: no mode was mended afterwards.
+            // The file was private from its creation: no mode was corrected afterwards.
             if name == "new" { #expect(!watch.events().contains { $0 & UInt32(IN_ATTRIB) != 0 }) }
             return try mode("\(directory.path)/\(name)")
         }

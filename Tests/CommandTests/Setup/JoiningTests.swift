@@ -6,7 +6,7 @@ import Testing
 
 @testable import starling
 
-/// What `setup` and `cluster invite` say about servers that join.
+/// Tests the messages of `setup` and `cluster invite` about servers that join.
 @Suite struct JoiningTests {
     private let places: SetupPlan.Places
     private let directory: TemporaryDirectory

@@ -65,7 +65,7 @@ enum Ports {
         }
     }
 
-    /// What an HTTP server on this machine answers to a GET, head and all; empty if nothing.
+    /// The response of a local HTTP server to a GET, with its head; empty if there is none.
     static func ask(_ path: String, port: Int, headers: [String] = []) -> String {
         let descriptor = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         defer { close(descriptor) }

@@ -95,8 +95,9 @@ struct Program {
 extension Process {
     private static let starting = Mutex(())
 
-    /// Starts the program, one at a time. Foundation learns that a program ended when its socket closes. Of two that start
-    /// at once, one may inherit the socket of the other (48 of 3,245 pairs did): that one seems to run as long as both do.
+    /// Starts the program, one at a time. Foundation learns that a program ended when its socket closes. If two start
+    /// at once, one may inherit the other's socket (48 of 3,245 pairs did). The other then seems to run until both have
+    /// ended.
     func start() throws {
         try Self.starting.withLock { _ in try run() }
     }

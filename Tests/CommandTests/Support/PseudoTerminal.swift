@@ -14,7 +14,7 @@ final class PseudoTerminal {
     private let process: pid_t
     /// With the terminal's control sequences.
     private(set) var shown = ""
-    /// Of `shown`: what was awaited before.
+    /// The end of the part of `shown` that was already awaited.
     private var seen: String.Index
 
     init(_ arguments: [String], in directory: TemporaryDirectory, environment: [String: String]) throws {

@@ -111,7 +111,7 @@ final class TestCluster {
         running = [:]
     }
 
-    /// What a command needs to speak with this cluster.
+    /// The environment that a command needs to reach this cluster.
     func environment(at servers: [String]? = nil) -> [String: String] {
         [
             "STARLING_SERVERS": (servers ?? names).map(clientAddress).joined(separator: ","),

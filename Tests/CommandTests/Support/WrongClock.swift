@@ -4,7 +4,7 @@ import Testing
 
 /// A wall clock that is wrong for some programs. It can be set while they run: see `Tests/Support/WrongClock`.
 struct WrongClock {
-    /// What a program needs in its environment to have this clock.
+    /// The environment variables that give a program this clock.
     let environment: [String: String]
     private let path: String
 

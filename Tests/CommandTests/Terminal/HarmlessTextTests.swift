@@ -6,7 +6,7 @@ import TupleJSON
 
 @testable import starling
 
-/// Whatever others wrote, the terminal that shows it does only what we say.
+/// Text from other users must not control the terminal that shows it.
 @Suite("What a terminal is told")
 struct HarmlessTextTests {
     @Test(
@@ -62,7 +62,7 @@ struct HarmlessTextTests {
         let root = Repository.url("Sources/Command")
         let files = FileManager.default.enumerator(at: root, includingPropertiesForKeys: nil)
         var count = 0
-        // `print` does not compile there. What `process.standardOutput` is set to is written by another program.
+        // `print` does not compile there. `process.standardOutput` is allowed, because another program writes to it.
         let others =
             #/[^s]\.standard(?:Output|Error)|\b(fputs|fputc|fwrite|putchar|puts|vprintf|debugPrint|dump)\(|Glibc\.write\(/#
         while let file = files?.nextObject() as? URL {

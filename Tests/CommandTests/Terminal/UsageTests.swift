@@ -5,7 +5,7 @@ import Testing
 
 @testable import starling
 
-/// What the program says to those who type something wrong, or ask.
+/// Tests the program's help, and its messages about wrong usage.
 @Suite struct UsageTests {
     @Test(
         "Wrong usage exits 2 and says what is expected",

@@ -4,7 +4,7 @@ import TupleSpace
 
 @testable import starling
 
-/// What a shell makes of a line, and what it adds to one.
+/// Tests how the shell parses and completes a line.
 @Suite struct ShellLineTests {
     @Test(
         "A line is words, and an array, an object and what is quoted are each one",

@@ -13,7 +13,7 @@ import Testing
             return supervisor.step(input, at: .milliseconds(Int64((now * 1_000).rounded())))
         }
 
-        /// What is to be done, without what is said.
+        /// The supervisor's actions for an input, without its log messages.
         mutating func deeds(_ input: Supervisor.Input, after seconds: Double = 0) -> [Supervisor.Action] {
             step(input, after: seconds).filter { if case .say = $0 { false } else { true } }
         }
@@ -87,7 +87,7 @@ import Testing
         var watched = Watched()
         watched.serve()
         for _ in 0..<10 { #expect(watched.wait(atMost: 9).actions.isEmpty && watched.deeds(.answered).isEmpty) }
-        // What it says of other things does not count any more.
+        // Other signs of progress no longer count.
         #expect(watched.deeds(.progressed, after: 5).isEmpty)
         let (ended, silence) = watched.wait()
         #expect(ended == [.terminate] && silence > 4.9 && silence < 5.2)

@@ -47,8 +47,8 @@ import Testing
         try await cluster.waitUntil("up", says: "server b serves", times: 2)
         #expect(try await cluster.run(["tuple", "count", "jobs", "[null]"]).output.contains("1"))
 
-        // A member that is removed ends by itself, for good.
-        // Whoever is asked may not have heard from all the others yet.
+        // A removed member stops by itself, and is not restarted. Retry, because the server that is asked may not have
+        // heard from all others yet.
         let removal = try await cluster.run(["cluster", "remove", "c"]) { $0.code == 0 }
         #expect(removal.code == 0, "\(removal)")
         try await cluster.waitUntil("up", says: "server c was removed from its cluster: it is not started again")

@@ -1,1 +1,1 @@
-"""What later releases owe to those before them: recorded, and checked."""
+"""Records the behaviour of releases, and checks that later ones keep it."""

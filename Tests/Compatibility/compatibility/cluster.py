@@ -41,7 +41,7 @@ class Program:
         )
 
     def must(self, *arguments, **named):
-        """What a command prints that has to succeed."""
+        """Runs a command that must succeed, and returns its output."""
         result = self.run(*arguments, **named)
         if result.returncode:
             raise Failed(f"`starling {' '.join(map(str, arguments))}` ended with {result.returncode}: {result.stderr.strip()}")
@@ -161,11 +161,11 @@ class Cluster:
                 process.wait()
 
     def ask(self, method, path, body=None, headers=None, server=None, timeout=ANSWERING):
-        """One request: the answer's status, body and headers. Of a stream that goes on the body is empty.
+        """Sends one request, and returns the response's status, body and headers. The body of an open stream is empty.
 
-        There may be an election at any time: then nothing was done, and it is asked again.
+        An election can happen at any time. Then nothing was done, and the request is repeated.
 
-        - body: bytes as they are, or what is sent as JSON.
+        - body: raw bytes, or a value to send as JSON.
         """
         headers = dict(headers or {})
         if body is not None and not isinstance(body, bytes):

@@ -1,4 +1,4 @@
-"""What commands print for programs, and how they end: real ones, recorded in their order, as some need what others did."""
+"""Checks the JSON output and the exit codes of real commands. They run in their recorded order, because some depend on others."""
 
 import json
 import shlex
@@ -15,7 +15,7 @@ ENDLESS = "..."
 
 
 def table():
-    """What is recorded of a release: commands as in a shell.
+    """Returns the commands to record for a release, written as in a shell.
 
     - {to}, {operator}: flags that name the cluster, and its operator's key
     - {nowhere}: flags that name a server that is not there

@@ -1,4 +1,4 @@
-"""What became of a recorded answer. Additions are allowed: new members of objects. All else stays as it was."""
+"""Compares an answer with its recording. Objects may have new members; everything else must stay the same."""
 
 from typing import NamedTuple
 

@@ -214,7 +214,7 @@ def fill(cluster: Cluster, peer: Peer) -> tuple[Filling, Document]:
 
 
 def resume(cluster: Cluster, peer: Peer, keys: dict[str, str], notes: Document) -> Document:
-    """What the site delivers after its start, and how it treats further activities."""
+    """Returns the activities that the site delivers after its start, and its reactions to further activities."""
     until(f"{notes['waiting']} waiting requests arrive", lambda: len(peer.accepted) >= notes["waiting"])
     until("nothing waits any more", lambda: not any(overview(cluster)[name] for name in ("waiting", "late", "silent")))
     arrived = {host: [summary(each) for each in peer.accepted if each.host == host] for host in {each.host for each in peer.accepted}}

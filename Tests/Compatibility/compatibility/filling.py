@@ -101,7 +101,7 @@ class Filling:
         """Accounts of all roles, each with a key."""
         for name, role in ROLES.items():
             self.person(name, role)
-        # From here on a question needs somebody who may ask it. What was asked before by nobody is asked again by nobody.
+        # From here on, questions need a token. The earlier anonymous questions are asked again without one.
         for question in self.questions:
             if "headers" not in question and "changes" not in question:
                 question["as"] = "ada"
@@ -194,9 +194,9 @@ class Filling:
         self.ask("the rules for other servers", "GET", "/api/v1/admin/domain_blocks", **{"as": "ada"})
 
     def all(self, between=lambda: None):
-        """Everything. What was written before `between` was called stands in snapshots, if it takes them.
+        """Stores everything. If `between` takes snapshots, they contain the data that was written before it.
 
-        People come before that: a server of dc5fc9c that reads their accounts from the log when it starts may forget some notifications.
+        Accounts come before that, because a server of dc5fc9c that reads them from the log at its start may forget some notifications.
         """
         rights = self.tuples()
         self.people()

@@ -31,9 +31,9 @@ CALLS = (
 
 
 def conversation(program, folder, count=0):
-    """What the doors answer to all calls, and what they tell of them to whoever listens.
+    """Returns the adaptors' responses to all calls, and the notifications that they send.
 
-    - count: how much they told before: for so much it waits.
+    - count: the number of recorded notifications, which this waits for.
     """
     with Cluster(folder, program) as cluster, socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as heard:
         cluster.run()

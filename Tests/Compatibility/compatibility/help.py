@@ -8,7 +8,7 @@ from .comparison import Difference, differences
 
 
 def commands(program):
-    """Of each command, by its full name: what may stand behind it, those that help does not show included."""
+    """Returns the arguments of each command, by its full name, including hidden ones."""
     found = {}
 
     def visit(command, before):
@@ -24,7 +24,7 @@ def commands(program):
 
 
 def spelled(argument, places):
-    """As it is typed. Of what has no name the place counts."""
+    """Returns an argument as it is typed. A positional argument is identified by its position."""
     if argument["kind"] == "positional":
         return f"argument {next(places)}"
     return ", ".join(sorted(("-" if name["kind"] == "short" else "--") + name["name"] for name in argument["names"]))

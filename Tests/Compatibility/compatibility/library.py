@@ -13,7 +13,7 @@ from .comparison import GONE, Difference
 MODULE = "StarlingClient"
 FILE = f"{MODULE}.txt"
 ROOT = recorded.HERE.parent.parent
-# What the compiler gives to nearly every type by itself.
+# The conformances that the compiler adds to nearly every type.
 USUAL = {"Swift.Copyable", "Swift.Escapable", "Swift.SendableMetatype"}
 
 
@@ -38,7 +38,7 @@ def declarations(modules):
             lines.add(f"{name(source)}: {name(symbols[target]) if target in symbols else relation['targetFallback']}")
         elif relation["kind"] == "requirementOf" and relation["source"] not in given:
             needed.setdefault(name(symbols[target]), []).append(source["names"]["title"])
-    # What has another name now is there under the first one, too, with all that belongs to it.
+    # A renamed type also exists under its old name, with all its members.
     for first, other in re.findall(r"^\w+  typealias (\w+) = (\w+)$", "\n".join(lines), re.MULTILINE):
         lines |= {re.sub(rf"\b{other}\b", first, line) for line in lines}
     return lines | {f"{protocol} needs {', '.join(sorted(members))}" for protocol, members in needed.items()}
@@ -50,7 +50,7 @@ def name(symbol):
 
 
 def target():
-    """Of the machine, as the compiler calls it."""
+    """Returns the compiler's target triple for this machine."""
     said = subprocess.run(["swiftc", "-print-target-info"], capture_output=True, text=True, check=True).stdout
     return json.loads(said)["target"]["triple"]
 

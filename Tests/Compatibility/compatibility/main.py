@@ -25,7 +25,7 @@ from .cluster import Failed, Program
 from .ordered import Ordered
 from .runner import Check, Runner
 
-# What later releases owe of a program's surface, the slowest first: the recording, who makes it and who checks it.
+# The parts of a program's surface, the slowest first: each recording, with the functions that make and check it.
 SURFACE = {
     "commands.json": ("Commands end as they did, and print the JSON that they did", commands.record, commands.check),
     "routes.json": ("Every HTTP route is there, and says what it said to good and bad requests", routes.record, routes.check),
@@ -50,7 +50,7 @@ def program_in(folder, path, name="home"):
 
 
 def data_checks(path):
-    """Of every set of stored data."""
+    """Returns the checks of every set of stored data."""
     for file in sorted((recorded.HERE / "data").glob("*.json")):
         if file.stem.endswith(unfinished.SETS):
             check, sentence = unfinished.check, f"The work that the cluster {file.stem} left is there, and is done once"
@@ -62,7 +62,7 @@ def data_checks(path):
 
 
 def surface_checks(path, release):
-    """Of the program's surface, against one release. The first one had no packages."""
+    """Returns the checks of the program's surface against one release. The first release had no packages."""
     for name, (sentence, _, check) in SURFACE.items():
         if release == "dc5fc9c" and name in ("programs.json", "python.json", "javascript.txt"):
             continue
@@ -91,7 +91,7 @@ def run():
     )
     parser.add_argument("--only", default="", metavar="TEXT", help="only checks against recordings with this in their names, such as data/")
     arguments = parser.parse_args()
-    # Whoever is started in the background by a script ignores Ctrl-C, and so would all programs that are started here.
+    # A script's background process ignores Ctrl-C, and all programs that are started here would inherit that.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     releases = recorded.releases()
     checks = [check for release in releases for check in surface_checks(arguments.program, release)]
@@ -119,13 +119,13 @@ def queue_check(path, release):
 
 
 def library_check(modules, release):
-    """Of the library for programs in Swift."""
+    """Returns the check of the Swift library."""
     sentence = "The library StarlingClient declares what it declared"
     return Check(sentence, f"{release}/{library.FILE}", lambda _: library.check(release, modules))
 
 
 def upgrade_check(path, old):
-    """Of a cluster that goes from one program to the other."""
+    """Returns the check of a rolling upgrade from one program to the other."""
     return Check(
         f"Servers of {old} are replaced one by one, and nothing is lost, doubled or refused",
         "rolling upgrade",

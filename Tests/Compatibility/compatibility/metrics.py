@@ -1,4 +1,4 @@
-"""What `/metrics` counts: lines of names with their types, and with their labels, and of what values the program itself makes up."""
+"""Checks `/metrics`: the names of the metrics, their types, their labels, and the label values that the program defines."""
 
 import re
 
@@ -21,7 +21,7 @@ def series(text):
 
 
 def metrics(program, folder):
-    """Of a whole cluster: some are the leader's alone."""
+    """Returns the metrics of a whole cluster, because only the leader has some of them."""
     with Cluster(folder, program) as cluster:
         cluster.run()
         cluster.ask("POST", "/v1/spaces/counted/tuples", {"tuple": [1]})

@@ -51,11 +51,11 @@ def unpack(release, folder):
     return folder
 
 
-# What they offer
+# Their interfaces
 
 
 def python_surface(root):
-    """What the Python package below a folder offers, by full names."""
+    """Returns the interface of the Python package below a folder, by full names."""
     command = [sys.executable, Path(__file__).with_name("python_surface.py")]
     result = subprocess.run(command, env=environment(root, os.environ), capture_output=True, text=True)
     if result.returncode:
@@ -140,7 +140,7 @@ def declared(root):
 
 
 def compare_declarations(was, now):
-    """Yields what programs miss. Where all members could be left out, a new one must not be needed."""
+    """Yields the differences that break programs. A type whose members were all optional must not get a required one."""
     yield from (Difference(line, "there", GONE) for line in was if line not in now)
     needed = {MEMBER.match(line)[1] for line in was if MEMBER.match(line) and not OPTIONAL.match(MEMBER.match(line)[2])}
     known = {MEMBER.match(line)[1] for line in was if MEMBER.match(line)}
@@ -150,7 +150,7 @@ def compare_declarations(was, now):
             yield Difference(line, "not there", "needed")
 
 
-# What a program gets
+# The results of programs
 
 
 def environment(root, variables):
@@ -159,7 +159,7 @@ def environment(root, variables):
 
 
 def results(language, programs, packages, cluster):
-    """What a program prints, by the names of the results.
+    """Returns a program's output, by the names of the results.
 
     - programs: the folder with the program.
     - packages: the folder that has the package below it.

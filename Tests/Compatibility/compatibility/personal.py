@@ -128,7 +128,7 @@ class Personal:
         self.ask("a picture that is in no post yet", f"/api/v1/media/{unused['id']}", "eve")
 
     def scheduled_posts(self):
-        """A post for later with a poll, and one with a picture."""
+        """A scheduled post with a poll, and one with a picture."""
         path, later = "/api/v1/scheduled_statuses", {"scheduled_at": SCHEDULED_TIME}
         poll = {"poll[options][]": ["red", "blue"], "poll[expires_in]": 3_600, "poll[hide_totals]": "true"}
         self.filling.post("eve", **{"status": "Which one?", "visibility": "private", **poll, **later})
@@ -164,7 +164,7 @@ class Personal:
         self.ask_readers("a filtered post", post, "dan")
 
     def profile(self):
-        """What people show on their profiles, and what they noted about others or prefer."""
+        """Users' profiles, their notes about others, and their preferences."""
         fields = {"fields_attributes[0][name]": "Home", "fields_attributes[0][value]": "https://example.org/dan", "bot": "true"}
         preferences = {"source[privacy]": "unlisted", "source[language]": "fr", "source[sensitive]": "true", "discoverable": "false"}
         self.form("/api/v1/accounts/update_credentials", "dan", "PATCH", note="@ada knows me", **fields, **preferences)
@@ -242,6 +242,6 @@ class Personal:
             self.filling.ask(name, "POST", "/api/v1/accounts", body=body, **{"as": "an application"}, changes=["error", "description"])
 
     def operator(self, *arguments):
-        """What a command of `starling admin` prints."""
+        """Returns the output of a `starling admin` command."""
         connection = self.filling.cluster.connection(operator=True)
         return self.filling.cluster.program.must("admin", *arguments, *connection)

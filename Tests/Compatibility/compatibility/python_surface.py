@@ -16,7 +16,7 @@ def described(annotation):
 
 
 def arguments(function):
-    """The arguments by their names. Only those that can be given by their place have one."""
+    """Returns the arguments by their names. Those that can be passed by position also have their position."""
     found = {}
     for place, parameter in enumerate(inspect.signature(function).parameters.values()):
         if parameter.name == "self":
@@ -42,7 +42,7 @@ def surface(name, item):
         yield name, {"kind": "class", "is": {base.__name__: True for base in item.__mro__[1:-1] if base.__module__ == "builtins"}}
         for member in dir(item):
             is_block = member in ("__enter__", "__aenter__", "__await__", "__bool__")
-            # What comes from Python's own classes is not part of this package.
+            # Members that are inherited from Python's own classes are not part of this package.
             if (is_block or not member.startswith("_")) and any(member in vars(base) and is_own(base) for base in item.__mro__):
                 yield from surface(f"{name}.{member}", inspect.getattr_static(item, member))
     elif isinstance(item, types.FunctionType):

@@ -30,7 +30,7 @@ def fill(cluster: Cluster) -> Filling:
 
 
 def resume(cluster: Cluster) -> dict[str, Any]:
-    """What workers get, and the days until each hidden job or tick appears."""
+    """Returns the jobs that workers get, and the days until each hidden job or tick appears."""
     found = run(cluster, "resume")
     for queue in ("later", "reports"):
         hidden = cluster.ask("POST", f"/v1/spaces/{queue}%20jobs/hidden", {})[1]["tuples"]

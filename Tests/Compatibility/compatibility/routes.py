@@ -9,9 +9,9 @@ from .comparison import differences, without
 from .shapes import misfits, shape
 
 PASSWORD = "a long password"
-# What stands in a path where a route has a variable. Nothing is there but the person.
+# The values for the variables in a route's path. Only the user exists.
 PLACES = {":name": "ada", ":user": "ada"}
-# What OpenAPI says for people.
+# The members of OpenAPI that are prose.
 PROSE = {"description", "summary", "example", "examples", "info", "title"}
 
 
@@ -28,7 +28,7 @@ class Visitor:
         self.admin = {"Authorization": f"Bearer {key}", "Cookie": cookie.partition(";")[0]}
 
     def visit(self, route):
-        """What a route says to whom, by kind of request."""
+        """Returns a route's responses, by the kind of request and caller."""
         method, pattern = route.split()
         path = re.sub(r":\w+", lambda part: PLACES.get(part[0], "1"), pattern)
         answers = {
@@ -88,7 +88,10 @@ def description(program, folder):
 
 
 def plain(value):
-    """What holds if something is true that always is holds always. It is said so where programs that make clients should not look."""
+    """Replaces a condition that is always true by its `then` branch.
+
+    The description uses this form to hide schemas from client generators.
+    """
     if isinstance(value, list):
         return [plain(item) for item in value]
     if not isinstance(value, dict):

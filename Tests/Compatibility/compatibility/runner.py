@@ -21,7 +21,7 @@ class Check(NamedTuple):
     sentence: str
     # The recording that says how it was.
     file: str
-    # Of a new folder that is removed afterwards.
+    # Yields the differences. Its argument is a new folder, which is removed afterwards.
     differences: Callable[[Path], Iterable]
 
 

@@ -7,7 +7,7 @@ from .comparison import differences
 
 
 def shown(program, **how):
-    """What `starling config show` says of each setting."""
+    """Returns the output of `starling config show` for each setting."""
     return {item["setting"]: item for item in json.loads(program.must("config", "show", "--json", **how))["settings"]}
 
 

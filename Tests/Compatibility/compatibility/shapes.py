@@ -6,7 +6,7 @@ from .comparison import GONE, Difference
 
 NAMES = {type(None): "null", bool: "bool", int: "number", float: "number", str: "string"}
 
-# What the status of a cluster does not know at every moment: where a follower is, and all of a server that was not heard yet.
+# The members of a cluster's status that may be unknown: a follower's position, and everything about a server that was not heard yet.
 MAY_BE_NULL = {
     "leader",
     "version",
@@ -46,7 +46,7 @@ def either(one, other):
 
 
 def misfits(was, now, where=""):
-    """Each thing of a recorded shape that another lacks or has of another kind. Of what was null nothing is known."""
+    """Yields each part of a recorded shape that another lacks, or has with another type. A recorded null matches any type."""
     if was in ("null", "anything"):
         return
     if isinstance(was, dict) and isinstance(now, dict):

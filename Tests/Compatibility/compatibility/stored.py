@@ -19,7 +19,7 @@ PORTS = range(20_000, 25_000, 100)
 NUMBERS = {"id", "group_key", "most_recent_notification_id", "page_max_id", "page_min_id"}
 # Spaces to which a server adds what dc5fc9c did not keep there, some seconds after its start.
 COMPLETED = {"own", "reports", "settings"}
-# What time changes, and what each start chooses anew.
+# The members that change with time, or with each start.
 MOMENT = {"last_status_at", "history", "expired"}
 # Timelines and lists are derived from the posts, and follow them within a moment; after a start, too. Seconds, for a busy machine.
 SETTLING = 60
@@ -34,7 +34,7 @@ MOVED = [
 
 
 def answer(cluster, question, keys, number=0):
-    """What a server says to a question, without what is another's in the next minute."""
+    """Returns a server's answer to a question, without the members that change from minute to minute."""
     headers = dict(question.get("headers", {}))
     if "as" in question:
         headers["Authorization"] = "Bearer " + keys[question["as"]]
@@ -76,10 +76,10 @@ def without_numbers(value):
 
 
 def formerly(value):
-    """The same with the addresses of before, and without what dc5fc9c had none of.
+    """Converts an answer to the form of dc5fc9c: with its old addresses, and without later features.
 
-    That is: groups of notifications, those of reports, and blurred pictures. A server makes these when it moves old pictures into files,
-    some time after its start.
+    These are groups of notifications, notifications of reports, and blurred pictures. A server makes those when it moves old pictures into
+    files, some time after its start.
     """
     if isinstance(value, dict):
         later = {"group_key", "blurhash"} | ({"tuples"} if value.get("name") in COMPLETED else set())

@@ -1,6 +1,6 @@
-"""Sets of stored data with unfinished work: deliveries to other servers, and jobs.
+"""Sets of stored data with unfinished work: deliveries to remote instances, and jobs.
 
-Such work expires or becomes due as time passes. So the servers always start with a clock that shows half an hour after the recording.
+This work expires or becomes due as time passes. So the servers always start with a clock that shows half an hour after the recording.
 """
 
 from collections.abc import Iterator

@@ -8,7 +8,7 @@ from pathlib import Path
 from .cluster import Cluster
 from .comparison import Difference, differences
 
-# What both programs' commands are asked after each step. The cluster has posts by then.
+# The commands that both programs run after each step. The cluster has posts by then.
 READING = (
     ["timeline", "--json"],
     ["topic", "upgrades", "--json"],
@@ -28,7 +28,7 @@ class Clients:
         self.is_over = threading.Event()
 
     def run(self, which, *command):
-        """What a command prints; None if it fails, which is noted."""
+        """Returns a command's output. If it fails, records that, and returns None."""
         result = self.programs[which].run(*command, *self.cluster.connection(), *self.flags)
         if result.returncode == 0:
             return result.stdout

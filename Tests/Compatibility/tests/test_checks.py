@@ -28,7 +28,7 @@ def refuses(_):
 
 
 class Running(unittest.TestCase):
-    """What counts as a failure."""
+    """Tests what counts as a failure."""
 
     def test_no_difference_passes(self):
         self.assertEqual(ran(lambda _: [])[:2], (1, 0))
@@ -55,7 +55,7 @@ class Lister:
         self.arguments = arguments
 
     def must(self, *_):
-        """What it says of itself."""
+        """Returns the program's description of itself."""
         return json.dumps({"command": {"commandName": "sing", "arguments": self.arguments}})
 
 

@@ -8,7 +8,7 @@ from compatibility.shapes import misfits, shape
 
 
 class Answers(unittest.TestCase):
-    """What was answered once, and is now."""
+    """Tests the comparison of a recorded answer with a current one."""
 
     def found(self, was, now):
         return list(differences(was, now))

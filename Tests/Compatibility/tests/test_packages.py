@@ -28,7 +28,7 @@ export declare function connect(settings?: Settings): Promise<Client>;
 
 
 def python(text):
-    """What a Python package with this content offers."""
+    """Returns the interface of a Python package with this content."""
     with tempfile.TemporaryDirectory() as folder:
         package = Path(folder, "Clients/python/starling")
         package.mkdir(parents=True)
@@ -37,7 +37,7 @@ def python(text):
 
 
 class Python(unittest.TestCase):
-    """What the Python package offers."""
+    """Tests the comparison of the Python package's interface."""
 
     @classmethod
     def setUpClass(cls):
@@ -71,7 +71,7 @@ class Python(unittest.TestCase):
 
 
 class JavaScript(unittest.TestCase):
-    """What the JavaScript package declares."""
+    """Tests the comparison of the JavaScript package's declarations."""
 
     def found(self, old, new):
         self.assertIn(old, JAVASCRIPT)

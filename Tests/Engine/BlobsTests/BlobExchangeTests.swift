@@ -193,7 +193,7 @@ struct BlobExchangeTests {
             #expect((world.content(of: id, at: 1) == nil) == mutations.isEmpty)
             #expect((world.content(of: id, at: 0) == nil) == mutations.isEmpty)
             guard mutations.isEmpty else { continue }
-            // Whoever adds it again heals both.
+            // Adding the file again repairs both copies.
             let again = world.add(content, at: 1)
             #expect(world.wait(milliseconds: 5_000) { world.outcomes[again] == .success(true) })
             #expect(world.has(id, at: 0) && world.has(id, at: 1))

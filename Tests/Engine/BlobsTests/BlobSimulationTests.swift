@@ -105,7 +105,7 @@ private final class BlobRun {
         }
     }
 
-    /// Who was told that their file is kept writes a tuple that refers to it, within some seconds.
+    /// A client whose file was stored writes a tuple that refers to it, within a few seconds.
     private func write() {
         for upload in uploads where world.outcomes[upload.request] == .success(true) {
             posts.append((upload.id, world.now.advanced(byMilliseconds: world.random.within(0...3_000))))

@@ -30,14 +30,14 @@ final class BlobWorld {
     var log: [BlobReferences] = []
     var now = MonotonicTime(nanoseconds: 1_000_000_000)
     var letters: [Letter] = []
-    /// What became of requests, by their numbers.
+    /// The outcomes of the requests, by their numbers.
     var outcomes: [UInt64: Result<Bool, BlobFailure>] = [:]
     /// In percent.
     var loses = 0
     var doubles = 0
     /// In milliseconds.
     var delay: ClosedRange<UInt64> = 1...1
-    /// Of the line from each server to each other; nil: as many as there are.
+    /// The bandwidth of the link from each server to each other; nil means unlimited.
     var bytesPerSecond: UInt64?
     private(set) var bytesSent: UInt64 = 0
     /// Until when each line is busy.

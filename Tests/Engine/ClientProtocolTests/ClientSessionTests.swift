@@ -25,7 +25,7 @@ struct ClientSessionTests {
         #expect(
             session.replied(.failed(code), to: sequence, for: .reply, mayBeDone: false)
                 == .again(mayBeDone: isUnknown))
-        // What is certain of this attempt is not certain of an earlier one.
+        // This attempt certainly failed, but an earlier one may have succeeded.
         #expect(session.replied(.failed(code), to: sequence, for: .reply, mayBeDone: true) == .again(mayBeDone: true))
         #expect(!session.isAcknowledged(sequence))
     }

@@ -95,7 +95,7 @@ struct SessionLedgerTests {
         #expect(ledger.floor == 1 && ledger.unacknowledgedCount == 1)
     }
 
-    /// What a server knows of acknowledgements, by the simplest means.
+    /// A naive model of the acknowledgements that a server knows.
     private struct Server {
         var below: UInt64 = 0
         var single: Set<UInt64> = []

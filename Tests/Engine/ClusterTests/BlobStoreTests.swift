@@ -55,7 +55,7 @@ struct BlobStoreTests {
             try Data([1, 2, 3]).write(to: URL(fileURLWithPath: file(id, at: 2, of: cluster)))
             try await cluster.start(2)
             #expect(try await cluster[2].blobs.open(id)?.bytes() == content)
-            // Also while the server runs.
+            // A file that is deleted while the server runs is fetched again, too.
             try FileManager.default.removeItem(atPath: file(id, at: 0, of: cluster))
             #expect(try await cluster[0].blobs.open(id)?.bytes() == content)
             #expect(try await cluster[0].blobs.open(BlobID(of: [1])) == nil)
@@ -76,7 +76,7 @@ struct BlobStoreTests {
     @Test("What was added while a server was away, and what a new one lacks, comes by itself")
     func missing() async throws {
         try await withCluster(3) { cluster in
-            // Only when all have been heard it is known that all can.
+            // The cluster knows that all servers support files only after it has heard from each.
             _ = try await add([0], at: cluster[0])
             try await cluster.stop(2)
             var ids: Set<BlobID> = []
@@ -105,7 +105,7 @@ struct BlobStoreTests {
                     _ = try await cluster[0].blobs.add([1])
                     return true
                 } catch {
-                    // The disk of a busy machine may take longer than there is patience here.
+                    // The disk of a busy machine may take longer than the timeout.
                     guard error.kind == .unavailable else { throw error }
                     return false
                 }

@@ -145,7 +145,7 @@ struct ConformanceTests {
         }
     }
 
-    /// What was acknowledged or released is no more anybody's.
+    /// No session still holds a tuple that was acknowledged or released.
     private func expectNothingHeld(_ cluster: TestCluster) async throws {
         try await eventually("nothing is held") { cluster.running.allSatisfy { $0.status.held == 0 } }
         #expect(cluster.failures.isEmpty)

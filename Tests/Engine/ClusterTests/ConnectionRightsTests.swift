@@ -111,7 +111,7 @@ struct ConnectionRightsTests {
                 let events = try subscriber.request(ClientRequestKind.subscribe.rawValue, writer.take())
                 #expect(try subscriber.response(to: events)?.kind == .events)
                 try subscriber.query(.read(space: "s", template: anyJob), .local, timeout: .forever)
-                // Behind it: so the read waits there when the client goes.
+                // A later request's response shows that the read is already waiting when the client disconnects.
                 let status = try subscriber.request(ClientRequestKind.status.rawValue, [])
                 #expect(try subscriber.response(to: status)?.kind == .status)
                 subscriber.socket.close()
@@ -130,7 +130,8 @@ struct ConnectionRightsTests {
                 #expect(try next.receive(withinMilliseconds: 300) == nil)
             }
             try await eventually("nothing is kept for the one that left") {
-                // Where nobody else can have its id, the server learns that it has gone when an event cannot be delivered.
+                // If no other client can get its id, the server learns that the client is gone when it cannot deliver
+                // an event.
                 _ = try await cluster[0].store.write(job(2), to: "s", key: nil)
                 return try await cluster.look { $0.subscriptions.count + $0.watchCount } == 0
             }

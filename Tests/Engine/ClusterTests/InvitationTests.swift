@@ -37,7 +37,7 @@ struct InvitationTests {
         #expect(judge(proof, of: "c") == .wrong)
         #expect(judge(proof, try CurveKeyPair.generate()) == .wrong)
         #expect(judge(proof, by: try CurveKeyPair.generate().publicKey) == .wrong)
-        // Whoever writes a later date into it.
+        // A forged later date makes the proof invalid.
         #expect(judge(Array(try invite(until: 2_000).proof.prefix(4)) + Array(proof.dropFirst(4))) == .wrong)
         #expect(judge([]) == .wrong && judge(proof + [0]) == .wrong)
     }
@@ -96,7 +96,7 @@ struct InvitationTests {
                     return
                 }
             }
-            // Whatever it asked for, it does not vote before it has caught up.
+            // The new member does not vote before it has caught up, whichever role it asked for.
             let added = try await eventually("it is a member") {
                 cluster[0].status.cluster.members.first { $0.name == "b" }
             }

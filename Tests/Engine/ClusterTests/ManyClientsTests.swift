@@ -28,7 +28,8 @@ struct ManyClientsTests {
             }
             let each = (ContinuousClock.now - began) / 50
             print("a write and a read beside 1,000 waiting takes: \(each)")
-            // Behind a blocked take it would be for ever; other suites run beside this one.
+            // A request that waited for a blocked take would never end. The limit is generous, because other suites run
+            // in parallel.
             #expect(each < .seconds(5))
             for taker in takers { taker.cancel() }
             for taker in takers { #expect(try await taker.value == nil) }
@@ -329,7 +330,7 @@ struct ManyClientsTests {
     }
 }
 
-/// Of this process; its pages have 4 KiB.
+/// The resident memory of this process, with pages of 4 KiB.
 func residentMegabytes() -> Int {
     var text = [UInt8](repeating: 0, count: 256)
     let descriptor = open("/proc/self/statm", O_RDONLY)

@@ -158,7 +158,7 @@ struct PeerListenerTests {
                 try socket.connect(to: "tcp://" + address)
                 for frame in frames { _ = try socket.send(frames: [frame]) }
                 _ = try socket.send(frames: [frames[3], frames[4]])
-                // What got as far as the replica.
+                // Count the frames that reached the replica.
                 waitWithOpenSocket { cluster[i].status.malformedFrames >= before + 3 }
             }
             try await expectServing(cluster)

@@ -27,7 +27,7 @@ struct ProcessIDTests {
 }
 
 extension String {
-    /// Where a symbolic link leads.
+    /// Reads the target of a symbolic link.
     fileprivate init(contentsOfLink path: String) throws {
         var target = [UInt8](repeating: 0, count: 64)
         let count = readlink(path, &target, target.count)

@@ -4,14 +4,15 @@ import Synchronization
 import Testing
 import TupleSpace
 
-/// What each recipe of Examples/recipes promises: in memory, and on three servers whose leader is stopped in the midst of it.
+/// Tests the promises of each recipe in Examples/recipes: in memory, and on three servers whose leader is stopped
+/// during the work.
 @Suite("The recipes", .serialized)
 struct RecipesTests {
     enum Place: String, CaseIterable {
         case memory, cluster
     }
 
-    /// What happens to the cluster in the midst of a recipe's work: the leader is stopped without a word. In memory nothing does.
+    /// Stops the leader without warning during a recipe's work. In memory it does nothing.
     private actor Trouble {
         private let stopLeader: (@Sendable () async throws -> Void)?
         private let step: Int
@@ -55,7 +56,7 @@ struct RecipesTests {
 
     private struct Dies: Error {}
 
-    /// What several tasks of a test change.
+    /// A value that several tasks of a test change.
     private final class Shared<Value: Sendable>: Sendable {
         private let value: Mutex<Value>
 
@@ -134,7 +135,7 @@ struct RecipesTests {
             return !wasLost
         }
 
-        // Whoever dies does not extend: as one that hung for too long.
+        // A dead worker does not extend its reservation, just like one that hung for too long.
         let queue = WorkQueue(in: InMemoryTupleStore(), named: "q")
         try await queue.add("dead")
         started.withLock { $0 = 0 }

@@ -100,7 +100,7 @@ private func slowDown(_ port: UInt16, bytesPerSecond: UInt32) -> Int {
     }
     var rate = bytesPerSecond
     return (0..<1_024 as Range<Int32>).count { end in
-        // What only listens has no peer.
+        // A listening socket has no peer.
         guard let peer = number(of: end, { getpeername($0, $1, $2) }),
             let own = number(of: end, { getsockname($0, $1, $2) }), peer == port || own == port
         else { return false }

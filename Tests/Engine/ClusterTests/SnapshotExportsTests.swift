@@ -11,7 +11,7 @@ struct SnapshotExportsTests {
         var exports = SnapshotExports()
         #expect(exports.isIdle && !exports.wantsNewer(than: .zero, at: .zero))
         exports.wish(LogIndex(10))
-        // The one under way lacks the last entries.
+        // The snapshot in progress lacks the last entries.
         #expect(exports.ready(LogIndex(8)).isEmpty && exports.wantsNewer(than: LogIndex(8), at: .zero))
         exports.wish(LogIndex(9))
         #expect(exports.wantsNewer(than: LogIndex(9), at: .zero), "the later wish counts")

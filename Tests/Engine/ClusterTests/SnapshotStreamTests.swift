@@ -196,7 +196,7 @@ struct SnapshotStreamTests {
             let after = sent(cluster) - before
             print("of \(size) bytes \(before) were sent before the restart of the receiver, \(after) after it")
             let story = cluster.log.filter { $0.contains("snapshot") }.joined(separator: "\n")
-            // The rest, and what was under way or not yet a whole chunk.
+            // The second stream has the rest, plus the bytes that were in flight or did not fill a chunk.
             #expect(after < size - before + (1 << 20), "\(story)")
             #expect(cluster.failures.isEmpty)
         }
@@ -206,7 +206,7 @@ struct SnapshotStreamTests {
     @Test("A leader whose newest snapshot rots while it runs notices that, takes another and sends it")
     func rots() async throws {
         try await withOneBehind { cluster, client, leader, away in
-            // Of both: on a busy machine the other one may come to lead.
+            // Do this on both servers, because on a busy machine the other one may become leader.
             for i in 0..<3 where i != away {
                 let file = try newestSnapshot(cluster.path(i))
                 try invertBits(file, at: newestSnapshotBytes(cluster.path(i)) / 8)

@@ -42,7 +42,7 @@ final class TestCluster: Sendable {
     }
 
     var count: Int { plan.servers.count }
-    /// What the servers logged.
+    /// The servers' log lines.
     var log: [String] { told.withLock { $0 } }
     /// Why servers said that they cannot go on.
     var failures: [String] { failed.withLock { $0 } }

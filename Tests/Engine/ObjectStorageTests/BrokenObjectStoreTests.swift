@@ -117,7 +117,7 @@ struct BrokenObjectStoreTests {
 
     // MARK: - Damage
 
-    /// What can happen to an object: it is cut, changed or deleted.
+    /// The kinds of damage to an object: it is truncated, changed or deleted.
     private static let damages: [@Sendable (TestBucket.Object) -> TestBucket.Object?] = [
         { TestBucket.Object(content: $0.content.dropLast(), version: $0.version) },
         { TestBucket.Object(content: $0.content.reversed(), version: $0.version + 1) },

@@ -7,7 +7,7 @@ import Testing
 /// A service with the interface of Amazon S3, with an empty bucket, as long as it is held. It checks signatures.
 final class ObjectStore: Sendable {
     let bucket: Bucket
-    /// What keeps it running.
+    /// The process runs as long as this pipe is open.
     private let input: Pipe
 
     private init(_ bucket: Bucket, _ input: Pipe) { (self.bucket, self.input) = (bucket, input) }

@@ -10,7 +10,7 @@ import ZeroMQ
 
 @testable import PeerTransport
 
-/// What the other side said, and whether it is gone.
+/// Records the bytes that the other side sent, and whether it has disconnected.
 private final class Listener: ChannelInboundHandler, Sendable {
     typealias InboundIn = ByteBuffer
     private let state = Mutex((text: "", isClosed: false))
@@ -32,7 +32,7 @@ private final class Listener: ChannelInboundHandler, Sendable {
     func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 }
 
-/// What a server logged.
+/// A server's log lines.
 private final class LogLines: Sendable {
     private let lines = Mutex<[(level: LogLevel, text: String)]>([])
     func callAsFunction(_ level: LogLevel, _ text: String) { lines.withLock { $0.append((level, text)) } }

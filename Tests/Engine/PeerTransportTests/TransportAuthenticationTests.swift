@@ -72,7 +72,7 @@ struct TransportAuthenticationTests {
         var adopted = old.member
         adopted.publicKey = next.publicKey.bytes
         a.transport.update(members: [a.member, adopted])
-        // What was on its way has arrived.
+        // Let the messages in flight arrive.
         try world.settle([a, old], passes: 50)
         a.messages = []
         var passes = 0

@@ -163,7 +163,7 @@ struct TransportConformanceTests {
         world.introduce([a, b])
         try world.deliver([1], from: a, to: b)
         let big = [UInt8](repeating: 7, count: 200_000)
-        // What the kernel's buffers take is beyond a transport's bounds, but it ends.
+        // The kernel's buffers take bytes in addition to the transport's limit, but they fill up, too.
         try world.await("a full queue that stays full", [a]) {
             (0..<100).allSatisfy { _ in a.transport.send(big, to: b.id, over: .bulk) == .refused(.queueFull) }
         }

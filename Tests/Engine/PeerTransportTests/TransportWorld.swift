@@ -4,7 +4,8 @@ import ZeroMQ
 
 @testable import PeerTransport
 
-/// What the conformance suite needs of a kind of transport: stations can be started, stopped and written to from outside.
+/// The conformance suite's interface to a kind of transport: it starts and stops stations, and writes to them from
+/// outside.
 protocol TransportWorld: AnyObject {
     var isSecure: Bool { get }
     func makeTransport(_ identity: Identity, at address: String?, limits: TransportLimits) throws -> PeerTransport

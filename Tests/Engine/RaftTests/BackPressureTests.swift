@@ -4,7 +4,7 @@ import Testing
 /// Nothing that waits may grow without a bound.
 @Suite("Back-pressure")
 struct BackPressureTests {
-    /// What one step sent to a peer: the last index of each request with entries.
+    /// The last index of each request with entries that one step sent to a peer.
     private func sent(_ bench: Bench, to peer: UInt64) -> [LogIndex] {
         bench.last.messages.compactMap { message in
             guard message.to == NodeID(peer), case .appendRequest(let request) = message.body else { return nil }
@@ -77,7 +77,7 @@ struct BackPressureTests {
     func probing() {
         var bench = Bench.leader { $0.maximumRequestBytes = 1 }
         for _ in 0..<5 { _ = propose(&bench, bytes: 10) }
-        // Only the first of them arrived: the next shows the gap.
+        // Just the first request arrived, so the next one reveals the gap.
         let rejected = AppendResponse.Result.rejected(
             previousIndex: LogIndex(3), hintIndex: LogIndex(2), hintTerm: Term(2))
         bench.hear(.appendResponse(AppendResponse(result: rejected, readRound: 0, sentAt: 2)), from: 2, term: 2)

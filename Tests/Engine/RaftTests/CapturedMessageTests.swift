@@ -2,7 +2,8 @@ import ByteCoding
 import Raft
 import Testing
 
-/// What the first release writes to whom it has not heard, as long as its cluster is at feature level 1.
+/// Tests the messages that the first release sends to servers that it has not heard from, while its cluster is at
+/// feature level 1.
 @Suite("Messages of the first version")
 struct CapturedMessageTests {
     private static let captured: [String] = [

@@ -12,7 +12,7 @@ struct CommitTellingTests {
         return place.index
     }
 
-    /// Whom the last step told that so much is committed.
+    /// The peers to which the last step announced this commit index.
     private func told(_ bench: Bench, _ commit: LogIndex) -> [UInt64] {
         bench.last.messages.compactMap { message in
             guard case .appendRequest(let request) = message.body, request.commit >= commit else { return nil }

@@ -276,7 +276,7 @@ struct LearnerTests {
             return cluster
         }
         var cluster = try run([])
-        // What the first release supports, everybody does.
+        // Every server supports the feature level of the first release.
         #expect(cluster[1].configuration.featureLevel == 5)
         #expect(try run(.levelRaisedUnheard)[1].configuration.featureLevel == 6)
         try cluster.change(1, .remove(3))

@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-/// What is asked of a leader about members: what it does at once, and what it refuses.
+/// Tests which changes of members a leader makes at once, and which it refuses.
 @Suite("Changes of members")
 struct MemberChangeTests {
     private func id(_ n: Int) -> NodeID { NodeID(UInt64(n)) }

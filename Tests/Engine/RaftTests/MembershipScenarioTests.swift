@@ -183,7 +183,7 @@ struct MembershipScenarioTests {
             cluster.elect(1)
             try cluster.change(1, .remove(1))
             cluster.deliver()
-            // Both have the joint configuration. Of the final one only 2 hears: that is one of two.
+            // Both have the joint configuration. The final one reaches just server 2, which is one of two.
             for _ in 0..<6 {
                 let isJoint = cluster.isJoint(1)
                 cluster.deliver(where: { $0.from != NodeID(3) && $0.to != NodeID(3) || isJoint })

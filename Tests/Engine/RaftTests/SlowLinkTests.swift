@@ -11,7 +11,7 @@ struct SlowLinkTests {
         var commit: UInt64 = 1
     }
 
-    /// What the last step sent to server 2.
+    /// The requests that the last step sent to server 2.
     private func sent(_ effects: Effects) -> [Sent] {
         effects.messages.compactMap { message in
             guard message.to == NodeID(2), case .appendRequest(let request) = message.body else { return nil }

@@ -1,6 +1,6 @@
 import Raft
 
-/// A disk that does what it is told when the test says so. What was handed in but not completed is lost in a crash.
+/// A disk that completes its writes when the test says so. A crash loses the writes that are not complete.
 struct TestDisk {
     private(set) var durable: RecoveredLog
     private(set) var pending: [StorageWrite] = []
@@ -58,7 +58,7 @@ struct TestServer {
     var node: Node
     var disk: TestDisk
     var isUp = true
-    /// What the state machine was given since the start, in order.
+    /// The entries that the state machine has received since the start, in order.
     var applied: [Entry] = []
     var installed: SnapshotMetadata?
     var confirmed: [(context: UInt64, index: LogIndex)] = []
@@ -181,7 +181,7 @@ struct TestCluster {
         for _ in 0..<100 where servers[n - 1].node.role == .follower { wait(n, milliseconds: 10) }
     }
 
-    /// Delivers what is under way now and passes the filter. What comes of it is under way next.
+    /// Delivers the messages in flight that pass the filter. The responses to them are in flight afterwards.
     mutating func deliver(where passes: (Message) -> Bool = { _ in true }) {
         let now = network.filter(passes)
         network.removeAll(where: passes)
@@ -203,7 +203,7 @@ struct TestCluster {
         step(n, .stored(sequence))
     }
 
-    /// Delivers everything until nothing is under way.
+    /// Delivers messages until none is in flight.
     mutating func settle() {
         for _ in 0..<1000 where !network.isEmpty { deliver() }
         precondition(network.isEmpty, "the servers do not come to rest")

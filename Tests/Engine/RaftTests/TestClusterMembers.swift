@@ -74,7 +74,7 @@ extension MemberChange {
 }
 
 extension TestCluster {
-    /// Delivers everything until nothing is under way, but for what is lost.
+    /// Delivers messages until none is in flight, and drops those that are lost.
     mutating func settle(dropping isLost: (Message) -> Bool) {
         for _ in 0..<1000 where !network.isEmpty {
             drop(where: isLost)

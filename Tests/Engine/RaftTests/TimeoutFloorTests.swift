@@ -80,7 +80,7 @@ struct TimeoutFloorTests {
         func leads(_ mutations: Mutations) -> Bool {
             var bench = Bench.leader { $0.mutations = mutations }
             bench.step(.wake(MonotonicTime(nanoseconds: 4_000_000_000)))
-            // What was said meanwhile is taken in now.
+            // The node now processes the messages that arrived meanwhile.
             bench.hearAnswer(.alive, from: 3, term: 2)
             bench.step(.tick(MonotonicTime(nanoseconds: 4_010_000_000)))
             return bench.node.role == .leader

@@ -1,11 +1,11 @@
 import Raft
 
-/// What a script prints of the effects of each step.
+/// Prints the effects of each step of a script.
 final class Trace {
     var lines: [String] = []
-    /// Only what people would notice: no messages, no writes.
+    /// Whether to leave out messages and writes, and print just the changes of state.
     var isQuiet = false
-    /// What each server reckoned with when it was last told of.
+    /// Each server's configuration as it was last printed.
     private var reckonings: [NodeID: String] = [:]
 
     func record(_ node: Node, _ effects: Effects) {

@@ -7,7 +7,7 @@ import Testing
 struct BatchPaceTests {
     private func at(_ microseconds: UInt64) -> MonotonicTime { MonotonicTime(nanoseconds: microseconds * 1_000) }
 
-    /// One that has known entries of so many bytes under way for a while; the last began at 10 ms.
+    /// A pace that has had this many bytes in flight for a while. Its last entry was proposed at 10 ms.
     private func pace(usually bytes: Int) -> BatchPace {
         var pace = BatchPace()
         for _ in 0..<100 { pace.proposed(commands: 1, inFlight: bytes, at: at(10_000)) }

@@ -41,7 +41,7 @@ struct ClockTests {
     func firstEntry(offset: UInt64) {
         for mutations in [[], .leaderTrustsItsClock] as [ReplicaMutations] {
             var world = World(3, featureLevel: 1) { $0.mutations = mutations }
-            // Whoever is the first to lead.
+            // Find the server that will be the first leader.
             let leader = World(3, featureLevel: 1).firstLeader
             world.servers[leader].wallOffset = offset
             #expect(world.elect() == leader)
@@ -95,7 +95,7 @@ struct ClockTests {
         for i in [leader, wrong] { world.restart(i) }
         let new = world.elect()
         world.run(milliseconds: 1_500)
-        // What passed without a leader is missing.
+        // The time without a leader is missing from the cluster's clock.
         #expect(error(&world, at: new, 2).map { (-10_000...1_500).contains($0) } ?? false)
         world.restart(down)
         world.run(milliseconds: 2_000)

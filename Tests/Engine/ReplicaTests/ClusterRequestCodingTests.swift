@@ -66,7 +66,7 @@ struct ClusterRequestCodingTests {
         var bytes = Self.encoded(Self.messages[0])
         bytes[1] = 2
         #expect(reason(bytes).contains("version 2 of a cluster request; this program knows 1"))
-        // Behind kind, version, id, repeated and term.
+        // Byte 19 follows kind, version, id, repeated and term.
         bytes = Self.encoded(Self.messages[0])
         bytes[19] = 9
         #expect(reason(bytes).contains("cluster request of unknown kind 9"))

@@ -252,7 +252,7 @@ struct ClusterRequestTests {
         let changes: [Notice] = [.joined(newcomer.name), .left(World.member(UInt64(gone + 1)).name)]
         let isOfMembers = { (notice: Notice) in changes.contains(notice) }
         #expect(world.servers[leader].notices.filter(isOfMembers) == changes)
-        // Who reads the log again after a start does not take it for news.
+        // A server that replays its log after a restart does not report the change again.
         world.restart(leader)
         world.run(milliseconds: 3_000)
         #expect(world.servers[leader].replica.appliedIndex >= world.servers[gone].replica.appliedIndex)

@@ -31,7 +31,7 @@ struct FeatureLevelTests {
         ],
     ]
 
-    /// Of session 0.
+    /// The number of commands of session 0 in an entry.
     private func commandsOfTheLeader(_ entry: Entry) -> Int {
         guard entry.kind == .command else { return 0 }
         var count = 0
@@ -70,7 +70,7 @@ struct FeatureLevelTests {
                 }
             }
         }
-        // What both know goes on.
+        // Commands that both versions know still work.
         let token = world.command(follower, write(5), 100)
         world.settle()
         #expect(world.written(follower, token) != nil)

@@ -8,7 +8,7 @@ import TupleSpace
 struct ForeseenRefusalTests {
     private static let ann = Credential.token(.ofAnn).text
 
-    /// Only those with a token write into the space s.
+    /// A cluster in which writing to the space s needs a token.
     private func world() -> (World, leader: Int) {
         var world = World(3)
         let leader = world.elect()

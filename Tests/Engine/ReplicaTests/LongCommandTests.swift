@@ -4,7 +4,7 @@ import TupleSpace
 
 @testable import Replica
 
-/// What takes a second over a slow link holds nobody else up, and is not sent again while it is on its way.
+/// A command that takes a second on a slow link delays no other, and is not sent again while it is in flight.
 @Suite("Long commands")
 struct LongCommandTests {
     private let long = Operation.write(space: "long", tuple: Tuple([.bytes([UInt8](repeating: 1, count: 900_000))]))

@@ -34,7 +34,7 @@ struct LongReadTests {
         #expect(world.found(leader, short) == 1)
         #expect(world.reply(leader, long) == nil)
         #expect(world.servers[leader].longReads.count == 1)
-        // What is written meanwhile is not in the picture.
+        // The read does not see later writes.
         world.command(leader, write(21), 21)
         world.settle()
         world.answerLongReads(leader)

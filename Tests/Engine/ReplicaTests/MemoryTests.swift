@@ -55,7 +55,7 @@ struct MemoryTests {
         restart(1, with: 1_000, &world)
         let last = 2
         world.crash(last)
-        // Whoever leads now began when the last one was down, and never heard it.
+        // The current leader started while the last server was down, and has never heard from it.
         for server in [0, 1] {
             world.crash(server)
             world.run(milliseconds: 1_500)

@@ -26,7 +26,7 @@ extension World {
     }
 }
 
-/// Whatever is due happens in time although no server wakes without a reason.
+/// Every task runs on time, although no server wakes without a reason.
 @Suite("Sleeping until something is due")
 struct PlanningTests {
     private func world(_ count: Int = 3, _ mutations: ReplicaMutations = []) -> (World, leader: Int) {
@@ -175,7 +175,7 @@ struct AnnouncementTests {
         world.command(leader, write(5), 1)
         var count = 0
         let before = world.milliseconds
-        // Without the passage of time, so that no patience ends.
+        // Time does not pass, so that no timeout ends.
         for _ in 0..<20 {
             for i in world.servers.indices { world.sync(i) }
             let letters = world.network

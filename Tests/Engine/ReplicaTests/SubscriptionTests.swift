@@ -81,7 +81,7 @@ struct SubscriptionTests {
             var token: RequestToken
             var template: Template?
             var start: Position
-            /// What it got under earlier tokens.
+            /// The events that it received under earlier tokens.
             var events: [Event] = []
         }
         var chance = SplitMix(seed: seed)

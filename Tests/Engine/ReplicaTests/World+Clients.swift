@@ -5,7 +5,7 @@ import TupleSpace
 @testable import Replica
 
 extension TokenDigest {
-    /// Of a token that tests give to ann.
+    /// The digest of a token that tests give to ann.
     static let ofAnn: TokenDigest = {
         guard let digest = TokenDigest(sha256: [UInt8](repeating: 7, count: 32)) else {
             fatalError("a SHA-256 has 32 bytes")
@@ -14,7 +14,7 @@ extension TokenDigest {
     }()
 }
 
-/// What clients do, and what tests ask.
+/// The actions of clients, and the queries of tests.
 extension World {
     /// A client's command at server `i`, in its session.
     @discardableResult

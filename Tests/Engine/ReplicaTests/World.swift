@@ -24,13 +24,13 @@ struct World {
 
     struct Server {
         var replica: Replica
-        /// What its disk has.
+        /// The entries on its disk.
         var entries: [Entry] = []
         var committed = LogIndex.zero
         var hardState = HardState()
         var snapshot: SnapshotMetadata
         var images: [LogIndex: [UInt8]] = [:]
-        /// Of these the checksums do not hold.
+        /// The indices whose checksums are wrong.
         var rotten: Set<LogIndex> = []
         /// Rot that only shows when a whole file is checked.
         var rottenAtTheEnd: Set<LogIndex> = []
@@ -55,7 +55,7 @@ struct World {
         /// Snapshots that were received are loaded when the test says so, by `finishLoading`.
         var loadingIsSlow = false
         var toLoad: SnapshotMetadata?
-        /// What was received of a snapshot survives a restart.
+        /// Whether a partly received snapshot survives a restart.
         var keepsPartialSnapshots = false
         var wallOffset: UInt64 = 1_700_000_000_000
     }
@@ -269,7 +269,7 @@ struct World {
         servers[i].isDown = false
     }
 
-    /// What is on a server's disk is what was there when `earlier` was copied.
+    /// Resets a server's disk to its state when `earlier` was copied.
     mutating func putBack(_ i: Int, to earlier: Server) {
         servers[i].entries = earlier.entries
         servers[i].committed = earlier.committed
@@ -314,7 +314,7 @@ struct World {
 
     /// Writes the last snapshot that a server wanted to take.
     mutating func finishSnapshot(_ i: Int) {
-        // A test that calls this without a snapshot under way is itself wrong.
+        // A test must call this only while a snapshot is in progress.
         guard let snapshot = servers[i].snapshotsToTake.last else { fatalError("no snapshot was begun") }
         let fails = servers[i].snapshotDiskFails
         if !fails {

@@ -6,7 +6,7 @@ import Testing
 import TupleSpace
 import ZeroMQ
 
-/// What goes wrong at a test server.
+/// The faults of a test server.
 struct Faults: Sendable {
     /// The server runs. A server that dies forgets its connections, and comes back at its address.
     var isAlive = true
@@ -18,9 +18,9 @@ struct Faults: Sendable {
     var doubledReplies = 0
     /// Milliseconds that replies take.
     var delay: UInt64 = 0
-    /// What commands are answered with instead of being done.
+    /// If set, the server refuses all commands with this code.
     var refusal: Failure.Code?
-    /// What hellos are answered with.
+    /// If set, the server refuses all hellos with this code.
     var refusedHello: Failure.Code?
 }
 

@@ -11,7 +11,7 @@ import Glibc
 
 /// The thread of a `TestCluster`.
 final class TestClusterThread {
-    /// Who asked: a server, the connection there, and the connection's request.
+    /// The origin of a request: a server, a connection to it, and the request's id on that connection.
     struct Token: Hashable {
         var server: Int
         var peer: [UInt8]

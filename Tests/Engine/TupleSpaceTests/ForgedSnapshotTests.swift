@@ -3,7 +3,7 @@ import Testing
 
 @testable import TupleSpace
 
-/// What came with feature level 4, as nobody's state machine writes it.
+/// Tests snapshots with records of feature level 4 that no state machine would write.
 @Suite("A forged snapshot is refused")
 struct ForgedSnapshotTests {
     /// Two of each: policies of all and of the spaces s and t, tokens, reservations, failure tuples of sessions 1 and 2; and a held tuple.
@@ -123,7 +123,7 @@ struct ForgedSnapshotTests {
         for number in 0..<Limits.tokens {
             block += Self.token(try #require(TokenDigest(digits + "\(100_000 + number)")))
         }
-        // Of any length that a block may have.
+        // Split the records into blocks of a valid length.
         let size = block.count / Limits.tokens
         for start in stride(from: 0, to: Limits.tokens, by: 10_000).reversed() {
             forged.blocks.insert((.tokens, Array(block[(start * size)..<((start + 10_000) * size)])), at: place)
@@ -219,7 +219,7 @@ struct ForgedSnapshotTests {
         var test = TestMachine()
         _ = test.wait(.reserve(1_000, timeout: .forever))
         let sound = SnapshotBlocks(test.machine)
-        // Behind its id, a length of one byte and four words.
+        // The flags follow the waiter's id, a length of one byte and four words.
         let place = 8 + 1 + 32
         #expect(sound[.waiters][place] == WaiterView.reservesFlag)
         for flags in [32, WaiterView.reservesFlag | WaiterView.holdsFlag] as [UInt8] {

@@ -37,7 +37,7 @@ struct Harness {
         writer.bytes.withUnsafeBytes { batch.append(header, operation: $0) }
     }
 
-    /// What was added, as one batch.
+    /// Encodes the added commands as one batch.
     mutating func finish() -> [UInt8] { batch.finish(leaseTime: leaseTime, wallStamp: wallStamp) }
 
     /// Applies what was added, as one batch.

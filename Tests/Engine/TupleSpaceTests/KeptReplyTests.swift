@@ -58,7 +58,7 @@ struct KeptReplyTests {
         }
         #expect(test.machine.tupleCount == tuples && test.machine.spaceCount == spaces && test.machine.keyCount == 0)
         #expect(test.machine.waiterCount == 0)
-        // What was answered is answered again, and others' sessions have room.
+        // A repeated command gets the same reply, and other users' sessions still have room.
         #expect(test.harness.reply(1, takes[0], .take(.any))?.first == Self.share)
         #expect(test.send(.write(1, in: "t"), session: 2)?.failure == nil)
         // Refused is not done: the same numbers do it when there is room.

@@ -79,7 +79,7 @@ struct LeaseTests {
             }
         }
         #expect(failure?.code == .sessionWindowFull && taken == 57)
-        // What is acknowledged is kept no longer.
+        // Acknowledged replies are no longer kept.
         let answers = harness.apply(
             1, sequence + 1, .takeAll(space: "s", template: Template([.any]), page: Page(limit: 1_000)), below: sequence
         )

@@ -133,7 +133,7 @@ struct MemoryTests {
             if test.send(take, as: "mallory", session: session)?.failure == nil { kept += 1 }
         }
         #expect((5...9).contains(kept))
-        // Whoever acknowledges goes on.
+        // A client can continue after it has acknowledged its replies.
         let last = test.sequence + 1
         #expect(test.send(.acknowledge, as: "mallory", session: 10, below: last) == .done)
     }

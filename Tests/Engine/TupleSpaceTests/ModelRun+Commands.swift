@@ -2,9 +2,10 @@
 
 @testable import TupleSpace
 
-/// What five clients may ask for, drawn so that their commands meet: few spaces, few values, and repetitions.
+/// Random commands of five clients. They use few spaces and values, and are repeated, so that they interact.
 extension ModelRun {
-    /// Of five clients. One whose session has ended mostly goes on with another; sometimes it does not know yet.
+    /// The session of one of five clients. A client whose session has ended usually opens another, but sometimes has
+    /// not noticed yet.
     mutating func anySession() -> UInt64 {
         var session = UInt64(1 + chance.below(5))
         while model.ended[SessionID(session + 5)] != nil, chance.chance(95) { session += 5 }
@@ -50,7 +51,7 @@ extension ModelRun {
     mutating func header(_ session: UInt64, _ sequence: UInt64) -> CommandHeader {
         var header = CommandHeader(session: SessionID(session), sequence: sequence, caller: caller(session))
         if chance.chance(20) {
-            // Behind what is new, so that some is left to be asked for again.
+            // The floor stays below the newest commands, so that some can still be repeated.
             let floor = max(floors[session, default: 0], sequence - min(sequence, UInt64(chance.below(12))))
             floors[session] = floor
             header.acknowledgedBelow = floor
@@ -146,7 +147,7 @@ extension ModelRun {
         }
     }
 
-    /// What is done to tuples by their ids, or to many.
+    /// A random operation on a tuple's id, or on many tuples.
     mutating func change() -> TupleSpace.Operation {
         switch chance.below(12) {
         case 0..<4:
@@ -176,7 +177,7 @@ extension ModelRun {
                 default: .forever
                 }
             let transaction = Transaction(alternatives, timeout: timeout)
-            // What is drawn names formals and steps that may not be there.
+            // A random transaction may name formals and steps that do not exist.
             if transaction.problem() == nil { return transaction }
         }
     }

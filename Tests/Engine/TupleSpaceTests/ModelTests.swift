@@ -55,7 +55,7 @@ struct ModelRun {
     var model = NaiveModel()
     var kinds: Set<String> = []
     var chance: SplitMix
-    // What clients have sent, by session.
+    // The commands that clients have sent, by session.
     var issued: [UInt64: [(CommandHeader, TupleSpace.Operation)]] = [:]
     var nextSequence: [UInt64: UInt64] = [:]
     var floors: [UInt64: UInt64] = [:]

@@ -3,7 +3,7 @@ import Testing
 
 @testable import TupleSpace
 
-/// What queues need of transactions: guards that hold, tuples that show later, sums.
+/// Tests the features of transactions that queues need: guards that hold, delayed tuples, and sums.
 @Suite("A transaction for a queue")
 struct QueueStepTests {
     private let jobs = Transaction.TemplateExpression([.plain(.any)])

@@ -51,7 +51,7 @@ struct ReservationTests {
         let last = test.reserve()
         let refused = try #require(test.send(.reserve(1_000, timeout: .forever))?.failure)
         #expect(refused.code == .limitReached && refused.message.contains("\(Limits.reservations) reservations"))
-        // Who waits already learns it when there is something, which goes to the next.
+        // A client that is already waiting is refused when a tuple arrives, and the tuple goes to the next waiter.
         test.send(.reservation(last, .complete))
         let waitsAgain = test.wait(.reserve(1_000, timeout: .forever), session: 3)
         let takes = test.wait(.take(.any, timeout: .forever))

@@ -17,7 +17,7 @@ struct RightsValidationTests {
 
     private static func nested(_ depth: Int) -> Value { (0..<depth).reduce(.null) { value, _ in .list([value]) } }
 
-    /// What is refused both before anything is sent and by apply, with the sentence that says why.
+    /// Expects that both the client's validation and apply refuse the operation, with a message that contains `part`.
     private func expectRefused(_ operation: TupleSpace.Operation, _ part: String) {
         var test = TestMachine()
         #expect(operation.refusal?.code == .malformed && operation.refusal?.message.contains(part) == true, "\(part)")

@@ -27,7 +27,7 @@ struct ShareTests {
         #expect(greedy == (Limits.sessions - before + 1) / 2)
         #expect(open(100, from: 2_000_000, as: "ann", &test) == 100)
         #expect(open(1, from: 3_000_000, as: "mallory", &test) == 0)
-        // Of many who are greedy each gets less, and none gets all.
+        // Each further greedy user gets less, and none gets everything.
         for number in 0..<30 {
             _ = open(Limits.sessions / 4, from: UInt64(number + 10) * 1_000_000, as: "user\(number)", &test)
         }
@@ -75,7 +75,7 @@ struct ShareTests {
         #expect(test.machine.spaceCount == Limits.spaces - Limits.placesKept)
         test.write(1, in: "mine", as: "ann")
         #expect(test.count(in: "mine") == .count(1))
-        // Where rights are is no empty space.
+        // A space with a policy does not count as empty.
         #expect(test.machine.answer(.policy(space: "rights"), as: .operator) == .policy(Policy(write: .signedIn)))
         let restored = try test.harness.restored(pieceBytes: 1 << 20)
         #expect(encoded(restored) == encoded(test.machine))

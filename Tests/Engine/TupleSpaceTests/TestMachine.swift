@@ -5,7 +5,7 @@ import ByteCoding
 /// A harness that counts sequence numbers itself. Sessions 1 to 3 were opened by nobody in particular, so that everybody may use them.
 struct TestMachine {
     var harness = Harness(sessions: 1, 2, 3)
-    /// Of the last command.
+    /// The sequence number of the last command.
     private(set) var sequence: UInt64 = 0
     private(set) var answers: [Harness.Answer] = []
 
@@ -13,7 +13,7 @@ struct TestMachine {
     init(level: UInt32 = FeatureLevels.released) { harness.apply(0, 0, .raiseLevel(level)) }
 
     var machine: StateMachine { harness.machine }
-    /// Of all events so far.
+    /// The kinds of all events so far.
     var kinds: [Event.Kind] { harness.events().map(\.kind) }
 
     /// - Returns: nil if the command waits.
@@ -26,7 +26,7 @@ struct TestMachine {
         return answers.first { $0.session == session && $0.sequence == sequence }?.reply
     }
 
-    /// What the state machine remembers of a command; nil if it waits still.
+    /// The reply that the state machine remembers for a command; nil if the command is still waiting.
     func outcome(_ sequence: UInt64, session: UInt64 = 1) -> Reply? {
         var writer = ByteWriter()
         guard machine.cachedReply(SessionID(session), sequence, into: &writer) else { return nil }
@@ -54,7 +54,7 @@ struct TestMachine {
         return id
     }
 
-    /// Whatever is there.
+    /// Reserves any tuple.
     mutating func reserve(for milliseconds: UInt64 = 5_000, as caller: String = "") -> ReservationID {
         guard case .reserved(let id, _, _)? = send(.reserve(milliseconds), as: caller) else {
             fatalError("there was to be something")

@@ -131,7 +131,7 @@ struct TransactionTests {
         harness.apply(1, 2, .take("other", timeout: .forever))
         let whole = encoded(harness.machine)
         #expect(try restore(whole, pieceBytes: 4_096).waiterCount == 2)
-        // Where the second guard says: of alternative 1, itself number 1 of 2.
+        // Find the bytes in which the second guard says that it belongs to alternative 1, and is number 1 of 2.
         let place = try #require(whole.indices.first { whole[$0...].starts(with: [1, 1, 2]) })
         for (ordinal, siblings) in [(UInt8(0), UInt8(2)), (1, 3), (1, 1)] {
             var forged = whole

@@ -12,7 +12,7 @@ import Testing
 /// Segment 1 has three batches and behind them the remains of one that was never finished; segment 2 has four batches,
 /// of which the last is longer than four sectors.
 struct SmallLog {
-    /// Where a batch stands, and which of its bytes no checksum covers.
+    /// The position of a batch, and its bytes that no checksum covers.
     struct Batch {
         var segment: Int
         var range: Range<Int>
@@ -121,7 +121,7 @@ struct DecisionTableTests {
         try #require(sound.hardState == HardState(term: Term(3), vote: NodeID(2)))
     }
 
-    /// What must be found, by the place of the damage and nothing else.
+    /// The expected result, derived from the position of the damage alone.
     private struct Expected {
         var rows: [Row]
         /// The last entry that counts.
@@ -183,7 +183,7 @@ struct DecisionTableTests {
         #expect(rows.count == 7)
     }
 
-    /// What a damaged sector leaves: zeros, noise, or what it was with every bit inverted.
+    /// A damaged sector contains zeros, noise, or its former bytes with every bit inverted.
     @Test(
         "every damaged sector leads to the row that it calls for, and cuts nothing but the very last bytes of the log")
     func everySector() throws {

@@ -220,7 +220,7 @@ struct DiskFullTests {
             // Some of it is there now, and longer than what is written over it next.
             #expect(isDiskFull { try log.append([write([entry(last + 1, bytes: 900), entry(last + 2, bytes: 900)])]) })
             #expect(log.poison == nil && !log.hasRoom)
-            // What was prepared has made room for that, unless it needs another segment.
+            // The prepared segment has room for the vote, unless the vote needs another segment.
             let vote = HardState(term: Term(round), vote: NodeID(1))
             if !isDiskFull({ try log.append([write(hardState: vote)]) }) { state = vote }
             #expect(isDiskFull { try log.append([write([entry(last + 1)])]) })

@@ -4,7 +4,7 @@ import Testing
 
 @testable import WriteAheadLog
 
-/// What every file system must do for the log. Both pass the same functions.
+/// The guarantees that the log needs from a file system. The real and the simulated one pass the same checks.
 @Suite("Both file systems keep the same promises")
 struct FileSystemConformanceTests {
     @Test("the simulated one")
@@ -56,7 +56,7 @@ struct FileSystemConformanceTests {
         try file.write([1, 2, 3, 4], at: 0)
         try file.write([9], at: 2)
         try file.write([7, 7], at: 10)
-        // Of no effect that could be seen.
+        // This call has no visible effect.
         try file.writeOut(0..<12)
         try file.syncData()
         let expected: [UInt8] = [1, 2, 9, 4, 0, 0, 0, 0, 0, 0, 7, 7]

@@ -25,7 +25,7 @@ struct ForgedRecordsTests {
         Entry(index: LogIndex(index), term: Term(1), kind: .command, payload: forgery(term: term))
     }
 
-    /// Where in segment 1 the payload of the entry is.
+    /// The offset of the entry's payload in segment 1.
     private func place(_ server: Server, of index: UInt64) throws -> Int {
         let inspection = try LogInspection.inspect(testPath, files: server.files)
         let record = inspection.segments[0].records.first { $0.kind == "entry" && $0.index == index }

@@ -239,7 +239,7 @@ struct FormatTests {
 
     // MARK: - Truncated files and noise
 
-    /// What a damaged file of each kind comes to.
+    /// Checks the result of opening a damaged file of this kind.
     private func check(_ server: Server, _ name: String, _ magic: FileHeader.Magic, _ what: String) throws {
         switch magic {
         case .genesis where name == FileNames.held:

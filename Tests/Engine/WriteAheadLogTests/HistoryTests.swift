@@ -8,7 +8,7 @@ import Testing
 /// Random histories on a faulty disk against a model that is a few lines long.
 @Suite("Random histories with crashes")
 struct HistoryTests {
-    /// What the log must come to, by the words of `StorageWrite`.
+    /// The expected contents of the log, by the specification of `StorageWrite`.
     struct Model: Equatable {
         var hardState = HardState()
         var snapshot = genesis
@@ -26,8 +26,8 @@ struct HistoryTests {
             entries += write.entries
         }
 
-        /// What is recovered may have more in front, as far as segments have not been removed, and must have all behind
-        /// the snapshot.
+        /// The recovered log must have all entries after the snapshot. It may have earlier ones, if their segments were
+        /// not removed.
         func agrees(with recovered: RecoveredLog) -> Bool {
             let kept = entries.filter { $0.index > snapshot.index }
             let found = recovered.entries.filter { $0.index > snapshot.index }

@@ -11,7 +11,7 @@ struct MutationTests {
     struct Defence: Sendable, CustomTestStringConvertible {
         var testDescription: String
         var mutation: StorageMutations
-        /// What went wrong in one run; nil if nothing did.
+        /// Returns the violation in one run, or nil.
         var violation: @Sendable (StorageMutations, UInt64) throws -> String?
 
         init(

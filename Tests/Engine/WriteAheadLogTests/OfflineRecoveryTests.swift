@@ -36,7 +36,7 @@ struct OfflineRecoveryTests {
         var findings: [OpenReport.Finding]
     }
 
-    /// What a server finds that starts in whatever cluster the directory is of.
+    /// The state that a server finds when it starts in the directory, whichever cluster that belongs to.
     private func start(_ server: Server) throws -> State {
         let directory = try LogDirectory.open(testPath, files: server.files, holder: "pid 1")
         let store = try SnapshotStore(directory)
@@ -81,7 +81,7 @@ struct OfflineRecoveryTests {
         #expect(recovered.origin?.cluster == former)
         recovered.close()
 
-        // What it replaced is kept, and nothing else is left over.
+        // The replaced files are kept, and nothing else is left over.
         let names = try server.names
         #expect(names.contains("before-" + hexadecimal(testCluster.rawValue) + "-" + FileNames.segment(1)) == false)
         #expect(names.contains { $0.hasPrefix("before-" + hexadecimal(testCluster.rawValue) + "-segment-") })

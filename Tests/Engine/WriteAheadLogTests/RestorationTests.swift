@@ -10,7 +10,7 @@ struct RestorationTests {
     private let cluster = ClusterID(0x5A4ED)
     private let own = member(17)
     private let now: UInt64 = 1_700_000_000_000
-    /// Where the log goes on.
+    /// The index at which the restored log continues.
     private var beginning: LogIndex { LogIndex(now << 8) }
 
     /// A disk with nothing but a backup.

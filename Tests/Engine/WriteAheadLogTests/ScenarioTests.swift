@@ -160,7 +160,7 @@ struct ScenarioTests {
         }
         #expect(recovered.mayVote)
         #expect(recovered.snapshot == snapshot(100))
-        // Whoever builds a state from what is read ends with that of the chosen one.
+        // The chosen snapshot is read last, so a reader that builds a state ends with that one.
         #expect(read.first?.place.index == LogIndex(140))
         #expect(read.last?.place.index == LogIndex(100))
         #expect(read.last?.payload == snapshotPayload(snapshot(100), bytes: 1000))

@@ -1,4 +1,4 @@
-"""What `Tests/Manual/run` does."""
+"""The implementation of `Tests/Manual/run`."""
 
 import argparse
 import sys

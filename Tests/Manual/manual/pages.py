@@ -5,10 +5,10 @@ from pathlib import Path
 from typing import NamedTuple
 
 ROOT = Path(__file__).resolve().parents[3]
-# What programs of this manual are written in; other blocks show files and answers.
+# The languages of the blocks that are run. Other blocks show files and responses.
 RUN = ("sh", "python", "javascript")
 NOTES = ("", "background", "quiet", "fails", "soon", "types: ", "not run: ")
-# What only contributors type is run by script/test and script/verify themselves.
+# The pages for contributors are left out, because script/test and script/verify run their commands.
 MANUAL = ("README.md", "docs/README.md", "docs/first-steps.md", "docs/lessons.md", "docs/people", "docs/administration", "docs/programming")
 FENCE = re.compile(r"^```(.*)\n((?:.*\n)*?)```$|^<!-- (sh|python)(.*)\n((?:.*\n)*?)-->$", re.MULTILINE)
 

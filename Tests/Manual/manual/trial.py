@@ -15,7 +15,7 @@ from .pages import ROOT, blocks
 
 # Seconds. Generous: the machine may be busy, and whatever is well needs none of this.
 STARTING, RUNNING, STOPPING = 180, 600, 15
-# What says nothing has this long to fail.
+# The seconds in which a silent command may still fail.
 QUIET = 2
 HOSTS = ("127.0.0.1", *(f"127.0.1.{number}" for number in range(1, 5)))
 # The lowest of the ports that the manual names.

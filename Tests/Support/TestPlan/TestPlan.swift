@@ -8,6 +8,6 @@ public enum TestPlan {
 }
 
 extension Trait where Self == ConditionTrait {
-    /// Of a test that takes long, or looks closer at what a quicker one shows already.
+    /// The trait of a test that takes long, or examines more closely what a quicker one already shows.
     public static var thorough: Self { .enabled(if: TestPlan.isThorough, "script/verify runs this") }
 }

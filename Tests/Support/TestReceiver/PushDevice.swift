@@ -71,7 +71,7 @@ public struct PushDevice: Sendable {
         bytes.base64EncodedString().replacing("+", with: "-").replacing("/", with: "_").replacing("=", with: "")
     }
 
-    /// Of a header like `dh=abc;p256ecdsa=def`.
+    /// A named value in a header such as `dh=abc;p256ecdsa=def`.
     private static func value(_ name: String, in header: String?) -> Data? {
         let part = header?.split(separator: ";").first { $0.hasPrefix("\(name)=") }?.dropFirst(name.count + 1)
         return part.flatMap { part in

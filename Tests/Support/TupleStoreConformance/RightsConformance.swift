@@ -1,6 +1,7 @@
 import TupleSpace
 
-/// What every tuplespace does that many use with rights of their own: one suite for each way in that knows by a token who somebody is.
+/// The checks for a tuplespace whose users have different rights. Each interface that identifies users by tokens runs
+/// them.
 public struct RightsConformance: Sendable {
     public typealias Violation = TupleStoreConformance.Violation
 
@@ -94,7 +95,7 @@ public struct RightsConformance: Sendable {
             try run.require(page.tuples.isEmpty, "bob lists what is alice's")
             let all = try await bob.takeAll(run.any, from: run.space, page: Page(limit: 9))
             try run.require(all.tuples.isEmpty, "bob takes all, what is alice's too")
-            // What is his comes to all that waited.
+            // Bob's own tuple reaches all his waiting requests.
             try await run.write([run.name("bob")], as: bob)
             try run.require(try await read.tuple?.tuple == run.tuple(run.name("bob")), "bob's read saw another tuple")
             try run.require(try await taken == run.tuple(run.name("bob")), "bob's take got another tuple")
@@ -231,7 +232,7 @@ public struct RightsConformance: Sendable {
         func user(_ name: String, roles: [String] = []) async throws -> any TupleStore {
             _ = try await admin.setToken(TokenRecord(digest: digest(name), user: self.name(name), roles: roles))
             let store = try await showing(name)
-            // Whatever server that speaks with knows the token now.
+            // After this, the store's server knows the token.
             _ = try await count(as: store)
             return store
         }

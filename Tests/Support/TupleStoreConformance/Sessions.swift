@@ -1,7 +1,7 @@
 import TupleSpace
 
 extension TupleStoreConformance {
-    /// Of sessions whose commands their sender numbers.
+    /// The checks for sessions whose client assigns the sequence numbers.
     static let sessionChecks: [Check] = [
         Check(name: "a command under a number is done once, until its reply is acknowledged") { suite, store, space in
             var session = try await Numbered(store)

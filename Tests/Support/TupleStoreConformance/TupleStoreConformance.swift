@@ -1,11 +1,11 @@
 import TupleSpace
 
-/// What every `TupleStore` does, as functions that a test target calls with a way to make one.
+/// The checks that every `TupleStore` must pass. A test target calls them with a function that creates a store.
 ///
-/// Each check uses spaces of its own name, so that one store may serve them all. They wait for things to happen, never for time
-/// to pass, but for the time-outs that are themselves in question.
+/// Each check uses its own spaces, so that one store can serve them all. They wait for events, not for time to pass,
+/// unless they test a timeout.
 public struct TupleStoreConformance: Sendable {
-    /// What did not hold, in a sentence.
+    /// A failed check, with its description.
     public struct Violation: Error, CustomStringConvertible {
         public var description: String
     }

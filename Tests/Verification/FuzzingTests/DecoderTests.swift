@@ -2,10 +2,10 @@ import Foundation
 import Repository
 import Testing
 
-/// Whoever adds a decoder adds it to a fuzz target, or this fails.
+/// This fails if a decoder is not part of any fuzz target.
 @Suite("Decoders")
 struct DecoderTests {
-    /// What makes a declaration a decoder of bytes that may come from anywhere.
+    /// The patterns that identify a declaration as a decoder of untrusted bytes.
     private static let marks = [
         "inout ByteReader", "throws(MalformedBytes)", "init(decoding ", "init(json:", "throws(MalformedJSON)",
         "throws(DropReason)", "throws(TooLarge)", "key(in uri", "body: UnsafeRawBufferPointer)",

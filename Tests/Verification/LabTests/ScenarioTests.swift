@@ -4,7 +4,7 @@ import Testing
 
 @testable import Lab
 
-/// Of all scenarios, in their order.
+/// The outcomes of all scenarios, in their order.
 let outcomes = Scenario.all.map { $0.play() }
 
 @Suite("The earlier designs fail as they did, and Starling does not")

@@ -131,7 +131,8 @@ extension Node {
         return random.next(in: usual.lowerBound / 10..<max(usual.lowerBound / 2, usual.lowerBound / 10))
     }
 
-    /// Whether a write takes so long that this server can neither vote nor lead. Busy disks stall now and then, so even fast networks need patience.
+    /// Whether a write takes so long that this server can neither vote nor lead. Busy disks stall now and then, so even
+    /// fast networks need a long timeout.
     var diskHangs: Bool {
         durability.oldestAge(at: now) >= max(leastElectionTimeout, Timing.leastDiskTimeout) * 1_000_000
     }

@@ -39,7 +39,7 @@ extension Node {
         return true
     }
 
-    /// The target of a transfer that is under way.
+    /// The target of a transfer that is in progress.
     var transferee: NodeID? { transfer?.target }
 
     private func bestSuccessor() throws(TransferRefusal) -> NodeID {

@@ -5,9 +5,10 @@ struct TimeoutFloor: Sendable, Equatable {
     private(set) var milliseconds: UInt64 = 0
     private var since = MonotonicTime.zero
 
-    /// The maximum patience. It must be limited, because the cluster also waits this long for a leader that died without breaking its connections.
+    /// The maximum extra timeout. It must be limited, because the cluster also waits this long for a leader that died
+    /// without breaking its connections.
     static let limit: UInt64 = 800
-    /// After this time without an unnecessary election, the patience is halved.
+    /// After this time without an unnecessary election, the extra timeout is halved.
     static let quietMilliseconds: UInt64 = 600_000
 
     /// - Parameter timeout: the least election timeout that was too short.

@@ -34,7 +34,7 @@ extension Node {
         return (index, term)
     }
 
-    /// Whether no change is under way: the latest configuration is committed and not joint.
+    /// Whether no change is in progress: the latest configuration is committed and not joint.
     var isSettled: Bool {
         let latest = log.latestConfiguration
         return latest.index <= commit && !latest.configuration.isJoint

@@ -11,7 +11,7 @@ public enum ClusterRequest: Equatable, Sendable {
 
 /// The outcome of a request.
 public enum ClusterOutcome: Equatable, Sendable {
-    /// The members are as requested. The configuration committed at this index, or an earlier one, contains the changes, and no change is under way.
+    /// The members are as requested. The configuration committed at this index, or an earlier one, contains the changes, and no change is in progress.
     case changed(LogIndex)
     /// This member is leader in this term.
     case transferred(to: NodeID, Term)

@@ -32,7 +32,7 @@ struct Progress: Sendable {
     private(set) var next: LogIndex
     private var inflight: Deque<Inflight> = []
     private(set) var inflightBytes = 0
-    /// In `probe`, whether the one request with entries is under way. Heartbeats detect its loss.
+    /// In `probe`, whether the one request with entries is in flight. Heartbeats detect its loss.
     private(set) var probeIsOut = false
     /// In `snapshot`, the time before which the acknowledgement should arrive. Nil until the stream has ended successfully.
     private(set) var snapshotAwaitedUntil: MonotonicTime?

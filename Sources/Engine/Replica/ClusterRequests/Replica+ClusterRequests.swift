@@ -175,7 +175,7 @@ extension Replica {
                 // A new cluster or a new leader may not have heard all members yet.
                 setState(served, .waiting(error.refusal(names)))
             case .inFlight where served.question.isRepeat || isFresh(served):
-                // The change under way may be this one, begun by an earlier attempt. Or the leader makes it by itself (a promotion, a feature level),
+                // The change in progress may be this one, begun by an earlier attempt. Or the leader makes it by itself (a promotion, a feature level),
                 // and it will be complete in a moment.
                 setState(served, .waiting(error.refusal(names)))
             case .notLeader: drop(served)

@@ -13,7 +13,7 @@ struct BatchPace: Sendable {
 
     /// The clients of an entry with at least this many commands count as a group.
     private static let smallestGroup = 8.0
-    /// A batch with this many commands waits for no group. Larger groups are faster if several entries are under way.
+    /// A batch with this many commands waits for no group. Larger groups are faster if several entries are in flight.
     private static let largestGroup = 128.0
     /// A batch waits for a group until this time has passed since the last entry.
     private static let groupTimeoutNanoseconds: UInt64 = 3_000_000
@@ -21,7 +21,7 @@ struct BatchPace: Sendable {
     /// The number of commands in the largest recent entries.
     private var group = 0.0
     private var proposedAt = MonotonicTime.zero
-    /// The bytes of entries that are usually under way at the same time. This is how much all clients send before they wait for answers.
+    /// The bytes of entries that are usually in flight at the same time. This is how much all clients send before they wait for answers.
     private var usualBytes = 0
 
     /// - Parameters:
@@ -42,7 +42,7 @@ struct BatchPace: Sendable {
         return Double(commands) < (isCommitted ? min(Self.largestGroup, group * 0.9) : Self.largestGroup)
     }
 
-    /// - Parameter inFlight: the bytes under way, including the new entry.
+    /// - Parameter inFlight: the bytes in flight, including the new entry.
     mutating func proposed(commands: Int, inFlight: Int, at now: MonotonicTime) {
         // A group that did not come in time is forgotten.
         let isLate = now.since(proposedAt) >= Self.groupTimeoutNanoseconds

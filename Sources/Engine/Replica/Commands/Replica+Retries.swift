@@ -59,7 +59,7 @@ extension Replica {
         fail(key, .unconfirmed)
     }
 
-    /// Whether a long command needs more time. It gets enough time for all commands that were under way with it, unless something indicates that it
+    /// Whether a long command needs more time. It gets enough time for all commands that were in flight with it, unless something indicates that it
     /// was lost.
     private func isLongInFlight(_ pending: PendingCommands.Pending) -> Bool {
         guard pending.command.count >= LongCommands.length, let sentAt = pending.sentAt,

@@ -42,7 +42,7 @@ struct ReadRounds: Sendable {
     private(set) var commandBytes = 0
 
     var hasGathered: Bool { !gathered.isEmpty }
-    /// Whether a round is under way.
+    /// Whether a round is in progress.
     var isAsking: Bool { !rounds.isEmpty }
 
     mutating func gather(_ read: Read) {

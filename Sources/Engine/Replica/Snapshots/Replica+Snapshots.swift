@@ -22,7 +22,7 @@ extension Replica {
             && raft.snapshotMetadata(at: appliedIndex).configuration[id] != nil
     }
 
-    /// Begins a snapshot now. Does nothing if one is under way, or if nothing was applied since the last one and its file is not damaged.
+    /// Begins a snapshot now. Does nothing if one is in progress, or if nothing was applied since the last one and its file is not damaged.
     public mutating func takeSnapshot() {
         guard !snapshots.isTaking, snapshots.installing == nil, snapshots.isNews(appliedIndex) else { return }
         let metadata = raft.snapshotMetadata(at: appliedIndex)

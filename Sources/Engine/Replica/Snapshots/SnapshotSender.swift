@@ -8,11 +8,11 @@ struct SnapshotSender: Sendable {
         var term: Term
         /// The offset up to which the receiver has the file.
         var acknowledged: UInt64 = 0
-        /// The offset of the next piece. The bytes from `acknowledged` to here are under way.
+        /// The offset of the next piece. The bytes from `acknowledged` to here are in flight.
         var next: UInt64 = 0
         /// The length of the file; nil until a piece has been read.
         var total: UInt64?
-        /// The number of pieces that may be under way: one until the receiver has reported what it has.
+        /// The number of pieces that may be in flight: one until the receiver has reported what it has.
         var window = 1
         /// The bytes of a piece, within the limits of the pace. Each piece should arrive long before it would be sent again.
         var pieceBytes = 32 << 10
@@ -67,7 +67,7 @@ struct SnapshotSender: Sendable {
     private var refilledAt = MonotonicTime.zero
     private var servedLast = NodeID(0)
 
-    /// - Returns: false if a stream to this peer is under way.
+    /// - Returns: false if a stream to this peer is in flight.
     mutating func begin(to peer: NodeID, _ place: SnapshotPlaceInLog, now: MonotonicTime) -> Bool {
         guard outgoing[peer] == nil else { return false }
         outgoing[peer] = Outgoing(index: place.index, term: place.term, progressAt: now, begunAgainAt: now)

@@ -155,9 +155,9 @@ public struct Page: Hashable, Sendable {
     /// 1...`Limits.pageTuples`.
     public var limit: Int
     public var order: Order
-    /// Only tuples with an id above this one.
+    /// The exclusive lower bound of the tuples' ids.
     public var after: TupleID?
-    /// Only tuples with an id below this one.
+    /// The exclusive upper bound of the tuples' ids.
     public var before: TupleID?
 
     public init(limit: Int, order: Order = .oldest, after: TupleID? = nil, before: TupleID? = nil) {

@@ -1,6 +1,7 @@
 import ByteCoding
 
-/// The fields of a stored tuple, still encoded. Whoever reads millions of tuples decodes only what matters.
+/// The fields of a stored tuple, still encoded, so that a reader of millions of tuples decodes only the fields it
+/// needs.
 ///
 /// It is valid only as long as the memory of the tuple.
 public struct EncodedFields {

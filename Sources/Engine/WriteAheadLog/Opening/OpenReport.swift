@@ -3,7 +3,7 @@ import Raft
 /// Tells the operator what opening the log found and did. Normally there are no findings.
 public struct OpenReport: Sendable, Equatable {
     public enum Finding: Sendable, Equatable, CustomStringConvertible {
-        /// A write was under way when the machine stopped. It was never reported as durable.
+        /// A write was in progress when the machine stopped. It was never reported as durable.
         case tornTail(file: String, offset: Int)
         /// Data that was durable is lost or damaged. The server must not vote until it is repaired.
         case damage(file: String, offset: Int, reason: String)

@@ -10,7 +10,7 @@ package final class SimulatedClient {
     /// The space with the tuples that give rights, for policies that refer to them.
     static let grants = "grants"
 
-    /// A client with more operations under way has a fault. Without this limit, such a run would take hours instead of failing.
+    /// A client with more operations in flight has a fault. Without this limit, such a run would take hours instead of failing.
     private static let mostOperations = 5_000
 
     enum SessionState { case none, opening, open }
@@ -128,7 +128,7 @@ package final class SimulatedClient {
         operations.append(operation)
         if operations.count > Self.mostOperations {
             cluster.checker.report(
-                "clients do not flood the cluster", "client \(number) has \(operations.count) operations under way")
+                "clients do not flood the cluster", "client \(number) has \(operations.count) operations in flight")
         }
         send(operations.count - 1, in: cluster)
         return operation.id
@@ -339,7 +339,7 @@ package final class SimulatedClient {
         send(place, in: cluster)
     }
 
-    /// Cancels all attempts, unless an earlier cancellation is still under way. Otherwise the load would grow with the square of the time without an
+    /// Cancels all attempts, unless an earlier cancellation is still in flight. Otherwise the load would grow with the square of the time without an
     /// answer, and a slow cluster would never catch up.
     private func cancel(_ operation: ClientOperation, in cluster: SimulatedCluster) {
         let isInFlight = operations.contains { $0.cancelled.map(operation.usedSequences.contains) ?? false }

@@ -61,8 +61,9 @@ extension SimulatedCluster {
         settings.raft.mutations = options.mutations
         settings.answerTimeoutMilliseconds = random.pick([500, 1_500, 4_000]) ?? 1_500
         if faults.contains(.distance) {
-            // A command under an idempotency key is a new one for each attempt, so each must be committed within the patience. This takes four ways
-            // of up to 330 ms: to the leader and back, and from there to a majority and back.
+            // A command with an idempotency key is a new one for each attempt, so each must be committed within the
+            // timeout. This takes four trips of up to 330 ms: to the leader and back, and from there to a majority and
+            // back.
             settings.answerTimeoutMilliseconds = max(2_000, settings.answerTimeoutMilliseconds)
         }
         settings.resendMilliseconds = random.pick([60, 250, 1_000]) ?? 250

@@ -59,7 +59,7 @@ class Memory:
         # Called before each operation is done; may raise.
         self.before = lambda operation: None
 
-    # What tests ask
+    # Queries for tests
 
     def all(self, space):
         """The fields of all visible tuples."""
@@ -67,7 +67,7 @@ class Memory:
 
     @property
     def hidden(self):
-        """What somebody holds."""
+        """Returns the held tuples."""
         return [entry.fields for entry in self.tuples.values() if entry.holder]
 
     def advance(self, seconds):

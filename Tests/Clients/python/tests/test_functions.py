@@ -89,7 +89,7 @@ class PlainWorkTests(unittest.TestCase):
 
         def function(job):
             os.kill(os.getpid(), signal.SIGTERM)
-            # What a second one would do.
+            # A second SIGTERM would end the program.
             self.assertEqual(signal.getsignal(signal.SIGTERM), signal.SIG_DFL)
             return job
 

@@ -13,7 +13,7 @@ from .memory import Memory, connect
 
 
 class TimeIsUp(Exception):
-    """What a signal handler raises."""
+    """The exception of a signal handler."""
 
 
 async def take(client):
@@ -46,7 +46,7 @@ async def lock_block(client):
 
 
 class AsyncInterruptionTests(unittest.IsolatedAsyncioTestCase):
-    """Whatever is cancelled, at any moment, leaves nothing hidden or locked."""
+    """Cancelling any call, at any moment, leaves nothing hidden or locked."""
 
     async def cancel_everywhere(self, action, may_end=False):
         """Cancels an action at each of its turns. - may_end: what it took may be gone for good instead, when it had come so far."""

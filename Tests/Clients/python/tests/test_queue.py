@@ -430,7 +430,7 @@ class ScheduleTests(unittest.IsolatedAsyncioTestCase):
         self.queue = self.client.queue("q")
 
     async def jobs(self):
-        """What is due by now."""
+        """Returns the jobs that are due by now."""
         found = []
         while held := await self.queue.take(0):
             found.append(held.fields[1])

@@ -119,7 +119,7 @@ struct FirstStartWorld {
             servers[index].boot()
         }
         for _ in 0..<rounds {
-            // Only what is sent from now on: what was sent before may be lost.
+            // Keep only the messages from now on, because earlier ones may be lost.
             sent = []
             for index in servers.indices { step(index, .tick(.zero)) }
             var position = 0

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Cluster
 
-/// What can happen to servers in their first start, and how far a search goes.
+/// The faults that servers can have in their first start, and the limits of a search.
 private struct Search {
     enum Event {
         case tick(Int)
@@ -81,8 +81,9 @@ private struct Search {
         return state
     }
 
-    /// What was once said hangs on a board for everybody, and wants an answer: more than the machines do, which keeps the
-    /// states few, since to whom and why something was said no longer tells them apart.
+    /// Keeps each message available to all servers, and lets it ask for an answer. This allows more than the real
+    /// servers do, but keeps the number of states small, because they no longer differ by a message's receiver or
+    /// cause.
     private func pin(_ world: inout FirstStartWorld) {
         var board: [(to: Int, message: FirstStartMessage)] = []
         for (_, message) in world.sent {

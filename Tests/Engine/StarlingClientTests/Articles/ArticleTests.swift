@@ -2,7 +2,7 @@ import Foundation
 import Repository
 import Testing
 
-/// What the articles and the manual show is what is built.
+/// The code that the articles and the manual show is the code that is compiled.
 @Suite("The client's articles")
 struct ArticleTests {
     private static let root = Repository.url("")

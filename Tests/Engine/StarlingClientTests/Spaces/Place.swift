@@ -1,6 +1,6 @@
 import StarlingClient
 
-/// Where a space can be: everything typed is the same in each.
+/// The kinds of store that a space can be in. The typed API behaves the same in each.
 enum Place: CaseIterable, Sendable {
     case memory, client, session
 

@@ -19,7 +19,7 @@ extension FuzzTarget {
 
     // MARK: Activities
 
-    /// Whatever a document says, it is interpreted by a few fetches, and what is stored of it is small.
+    /// Interpreting any document takes only a few fetches, and stores little data.
     private static func checkActivity(_ bytes: UnsafeRawBufferPointer, _ tamper: Tamper) throws -> Verdict {
         guard let document = Documents.parse([UInt8](bytes)), let site = SiteAddress("https://a.example") else {
             return .refused
@@ -142,7 +142,7 @@ extension FuzzTarget {
 
     // MARK: Addresses
 
-    /// What somebody types leads to a valid URL of another server. Written again, it means the same.
+    /// Typed text yields a valid URL of a remote instance, and formatting it again keeps its meaning.
     private static func checkAddress(_ bytes: UnsafeRawBufferPointer, _ tamper: Tamper) throws -> Verdict {
         if let link = Documents.address(inPage: bytes, at: "https://b.example/x") {
             try require(RemoteURL.isValid(link), "a page's document at \(link)")

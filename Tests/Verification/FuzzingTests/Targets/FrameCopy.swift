@@ -93,7 +93,7 @@ enum FrameCopy {
         }
     }
 
-    /// What is said of a reply without decoding it agrees with what it is.
+    /// Peeking at a reply gives the same result as decoding it.
     private static func copy(
         reply payload: UnsafeRawBufferPointer, _ id: UInt64, _ position: Position, into writer: inout ClientFrameWriter
     ) throws {

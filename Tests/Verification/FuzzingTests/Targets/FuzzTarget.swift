@@ -1,15 +1,15 @@
 import ByteCoding
 
-/// What a target found wrong with the code under test, in a sentence.
+/// A fault that a target found in the code under test, with its description.
 public struct Finding: Error, Equatable, CustomStringConvertible {
     public var description: String
 
     public init(_ description: String) { self.description = description }
 }
 
-/// Something that reads bytes of others, and what must hold whatever they are.
+/// Code that reads untrusted bytes, with the properties that must hold for any input.
 ///
-/// It must return, in time and memory bounded by the input's size. What it throws besides is a `Finding`.
+/// It must return, in time and memory bounded by the input's size. It throws a `Finding` if a property does not hold.
 public struct FuzzTarget: Sendable {
     public enum Verdict: Sendable {
         /// The bytes were refused, as they must be when they are malformed.
@@ -18,8 +18,8 @@ public struct FuzzTarget: Sendable {
         case accepted
     }
 
-    /// What the code under test makes on its way back into it. The identity, but in the tests which prove that the
-    /// target notices when that code is wrong.
+    /// Changes the output of the code under test before it is fed back in. It is the identity, except in the tests
+    /// which prove that the target notices faults.
     public typealias Tamper = ([UInt8]) -> [UInt8]
 
     /// Names the corpus.

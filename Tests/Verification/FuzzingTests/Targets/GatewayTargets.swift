@@ -117,7 +117,7 @@ extension FuzzTarget {
 
     // MARK: XML-RPC
 
-    /// What is read can be written and is read as the same; and what is a tuple can be stored, and answered as what it was.
+    /// A decoded call survives encoding and decoding. A valid tuple can be stored, and is returned unchanged.
     private static func checkCall(_ bytes: UnsafeRawBufferPointer, _ tamper: Tamper) throws -> Verdict {
         guard let call = try? XMLRPCCall([UInt8](bytes)) else { return .refused }
         for argument in call.arguments {
@@ -166,7 +166,7 @@ extension FuzzTarget {
 
     // MARK: Fortunes
 
-    /// Whatever the file, its quotations become messages that may be posted, and in which nothing is lost.
+    /// The quotations of any file become valid posts, and no text is lost.
     private static func checkFortunes(_ bytes: UnsafeRawBufferPointer, _ tamper: Tamper) throws -> Verdict {
         let file = FortuneFile(name: "f", bytes: [UInt8](bytes))
         let again = FortuneFile(name: "f", bytes: tamper([UInt8](bytes)))

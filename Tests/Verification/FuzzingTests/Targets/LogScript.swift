@@ -135,8 +135,8 @@ struct LogScript {
 
     // MARK: Opening it
 
-    /// Nil if it is refused. What is found makes sense to consensus, and what is appended then is part of what is
-    /// returned.
+    /// Opens the log; nil if it is refused. The recovered log is valid for Raft, and includes the entries that `append`
+    /// adds.
     private func open(append: Bool) throws -> RecoveredLog? {
         let directory = try LogDirectory.open("d", files: files, holder: "b")
         defer { directory.close() }
@@ -173,7 +173,7 @@ struct LogScript {
         try require(
             first.index <= recovered.snapshot.index.next,
             "the entries begin at \(first.index), the snapshot ends at \(recovered.snapshot.index)")
-        // Whatever it found, consensus can begin with it.
+        // Raft must be able to start with any recovered log.
         let node = Node(
             id: identity.node, cluster: identity.cluster, recovered: recovered, now: .zero, seed: 1)
         let violations = node.checkInvariants().filter { !NodeScript.isOthersDoing($0) }
@@ -206,7 +206,8 @@ struct LogScript {
 
 extension LogScript {
     static func seeds() -> [[UInt8]] {
-        // Of no snapshot or one at 5; one segment or two; batches of entries, hard states, truncations, snapshot marks.
+        // The seeds have no snapshot or one at 5; one segment or two; and batches of entries, hard states, truncations
+        // and snapshot marks.
         var seeds: [[UInt8]] = []
         for snapshot in [[0], [1, 5]] as [[UInt8]] {
             for segments in [0, 1, 2] as [UInt8] {

@@ -103,7 +103,7 @@ extension FuzzTarget {
         return batch.finish(leaseTime: leaseTime, wallStamp: script.near(1_700_000_000_000))
     }
 
-    /// Whoever reads only one space's tuples finds all of them.
+    /// A reader of a single space's tuples finds all of them.
     private static func checkTuples(_ image: [UInt8], _ machine: StateMachine) throws {
         guard let name = machine.tuples.spaces.names.first else { return }
         var count = 0
@@ -138,8 +138,8 @@ extension FuzzTarget {
 
     // MARK: Restore
 
-    /// A snapshot, the first byte saying in pieces of what size it comes. What is restored makes a snapshot that
-    /// restores to the same, and works; and whoever indexes it apart decides the same.
+    /// The input is a snapshot, after one byte that gives the size of its pieces. A restored state works, and its own
+    /// snapshot restores to the same state. Indexing the snapshot separately gives the same verdict.
     private static func checkImage(_ bytes: UnsafeRawBufferPointer, _ tamper: Tamper) throws -> Verdict {
         guard let size = bytes.first else { return .refused }
         let image = UnsafeRawBufferPointer(rebasing: bytes[1...])

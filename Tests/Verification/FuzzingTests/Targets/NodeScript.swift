@@ -12,7 +12,7 @@ struct NodeScript {
     private var now: UInt64 = 1_000_000_000
     private var lastWrite = WriteSequence.zero
     private var committed = LogIndex.zero
-    /// Of everything the node did.
+    /// A hash of everything that the node did.
     private(set) var trace = StableHash()
     /// Something was done.
     private(set) var hasActed = false

@@ -214,7 +214,7 @@ extension FuzzTarget {
             try require(again == key, "an operator's key, written and read, is another")
         default:
             guard let file = try? ClientFile(json: tamper(text)) else {
-                // Where nobody tampers, what is refused is refused.
+                // Without tampering, a refused file is refused again.
                 try require((try? ClientFile(json: text)) == nil, "a client's file is read once, and not again")
                 return .refused
             }

@@ -142,7 +142,7 @@ extension FuzzTarget {
         ].map { encoded($0) { $0.encode(into: &$1) } + [8] }
     }
 
-    /// Also answered by a state machine: bytes and value get the same reply.
+    /// A state machine also answers the query, and must give the same reply to its bytes and its value.
     private static func checkQuery(_ bytes: UnsafeRawBufferPointer, _ tamper: Tamper) throws -> Verdict {
         let verdict = try roundTrip(bytes, tamper) {
             try Query(from: &$0)
