@@ -111,7 +111,7 @@ test("what is refused is not sent again, and what is no server's answer is named
     await assert.rejects(cluster([elsewhere], 0.2).ask("POST", "/"), { code: "outcome-unknown" });
 });
 
-test("only so many requests are under way at once, and those that wait hold up none", async () => {
+test("the requests in flight are limited, and waiting ones do not block others", async () => {
     let now = 0, most = 0;
     const address = await server(async (request, response) => {
         if (request.url === "/waits") return;

@@ -63,7 +63,7 @@ final class CertificateFilesTests {
         #expect(try mode(files.certificate) == 0o644)
     }
 
-    @Test("of an authority are never overwritten, and are read again")
+    @Test("An authority's files are never overwritten, and can be read back")
     func authorityFiles() throws {
         let other = directory + "/authority"
         try FileManager.default.createDirectory(atPath: other, withIntermediateDirectories: true)

@@ -70,7 +70,7 @@ struct CertificateTests {
         }
     }
 
-    @Test("of another authority are not believed, though it has the same name")
+    @Test("Certificates of another authority are refused, even if it has the same name")
     func foreign() async throws {
         let real = Date()
         let ours = try CertificateAuthority(named: "ours", days: 100)
@@ -109,7 +109,7 @@ struct CertificateTests {
         #expect(believed == 0)
     }
 
-    @Test("of an authority itself, or without a member's key, or with two, open nothing")
+    @Test("An authority's own certificate is refused, and so is one with no member's key or with two")
     func notANode() async throws {
         let ours = try CertificateAuthority(named: "ours", days: 100)
         #expect(

@@ -51,7 +51,7 @@ final class InputFileTests {
         #expect(try InputFile.text(put(Array("a\r".utf8)), .settings) == "a\n")
     }
 
-    @Test("in other encodings are told with the place, what they seem to be, and how to save them anew")
+    @Test("Files in other encodings are reported with the position, the likely encoding, and how to convert them")
     func otherEncodings() throws {
         let latin = problem(try put(Array("a: b\r\nn: J".utf8) + [0xFC] + Array("rgen".utf8)))
         #expect(latin.contains("file, line 2, column 5: is not UTF-8"), "\(latin)")

@@ -6,7 +6,7 @@ import WebBasics
 
 @Suite("Questions for addresses")
 struct NameLookupTests {
-    @Test("of names that take long leave room for those that were found at once last time")
+    @Test("Slow lookups leave room for names that resolved at once last time")
     func slowNames() async throws {
         let asked = Mutex(0)
         let answer = DispatchSemaphore(value: 0)

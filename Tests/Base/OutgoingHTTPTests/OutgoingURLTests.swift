@@ -49,7 +49,7 @@ struct OutgoingURLTests {
         ] { #expect(page.address(of: reference)?.description == written, "\(reference)") }
     }
 
-    @Test("of strangers name a host, by https at its usual port")
+    @Test("Untrusted URLs must name a host, and use https at its default port")
     func strangers() throws {
         func problem(_ text: String) throws -> String? { OutgoingHTTP.problem(with: try #require(OutgoingURL(text))) }
         #expect(try problem("https://push.example/x") == nil)
@@ -63,7 +63,7 @@ struct OutgoingURLTests {
         }
     }
 
-    @Test("lead elsewhere for hosts that the operator names")
+    @Test("URLs of hosts that the operator names go to the given addresses")
     func named() throws {
         let plain = try #require(OutgoingHost("Push.example=http://127.0.0.1:9001"))
         #expect(plain.name == "push.example" && plain.address == IPAddress("127.0.0.1") && plain.port == 9_001)

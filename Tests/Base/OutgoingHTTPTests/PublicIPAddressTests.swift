@@ -2,7 +2,7 @@
 import Testing
 import WebBasics
 
-@Suite("Where an address leads")
+@Suite("Internet addresses")
 struct PublicIPAddressTests {
     /// IANA's registries of special-purpose addresses (2025-10), with what they say of "globally reachable". Both ends of each block are
     /// looked at.

@@ -60,7 +60,7 @@ struct ConnectionTests {
     @Test("A frame that was not received bears no mark")
     func unmarked() { #expect(Frame().connectionMark == nil) }
 
-    @Test("The ids that a ROUTER gives begin elsewhere in each process")
+    @Test("The ids that a ROUTER assigns start at a different number in each process")
     func beginning() throws {
         _ = try dealer().send([1])
         let id = try receive().routingID

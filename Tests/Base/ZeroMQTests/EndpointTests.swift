@@ -26,7 +26,7 @@ struct EndpointTests {
     }
 
     @Test(
-        "What is no address gets a sentence with the right form",
+        "An invalid address gets a message that shows the right form",
         arguments: [
             ("http://db1:7460/", "remove the text before the host"), ("a:1;b:1", "by commas"),
             ("db1", "the port is missing"), ("[::1]", "the port is missing"),

@@ -53,7 +53,7 @@ struct PollerTests {
         #expect(seen == total)
     }
 
-    @Test("What was removed is no longer waited for, and its place is used again")
+    @Test("A removed item is no longer polled, and its slot is reused")
     func removal() throws {
         let (first, second) = (try Waker(), try Waker())
         let poller = Poller()

@@ -131,7 +131,7 @@ struct SocketTests {
         #expect(try send(600) == .sent)
     }
 
-    @Test("What a closed socket still held goes back to the budget")
+    @Test("The bytes that a closed socket still held return to the budget")
     func budgetAfterClose() throws {
         let budget = ByteBudget(limit: 1000)
         do {

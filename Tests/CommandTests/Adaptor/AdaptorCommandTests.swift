@@ -24,7 +24,7 @@ import Testing
         try RunningProgram(["adaptor"] + arguments, in: cluster.directory, environment: cluster.environment())
     }
 
-    @Test("Where there are accounts, an adaptor is a user's own door: with their key, and under their name only")
+    @Test("If there are accounts, an adaptor acts with a user's token, and only under their name")
     func accounts() async throws {
         try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
             let password = "a horse on the battery"

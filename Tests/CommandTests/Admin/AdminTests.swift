@@ -121,7 +121,7 @@ import Testing
     }
 
     @Test(
-        "What is wrong is said, with the place",
+        "Errors in arguments are reported with their position",
         arguments: [
             (["admin", "token", "create", "--user", "#x"], "begins neither with # nor with !"),
             (["admin", "token", "create", "--user", ""], "1 to 128 bytes"),

@@ -26,7 +26,7 @@ import Testing
         try await body(cluster)
     }
 
-    @Test("What is written at one server is read at another, while certificates are renewed and servers die")
+    @Test("Writes at one server are read at another, while certificates are renewed and servers die")
     func lives() async throws {
         try await withSecureCluster(servers: 3) { cluster in
             try await done(cluster, ["tuple", "write", "jobs", #"["kept", 1]"#])

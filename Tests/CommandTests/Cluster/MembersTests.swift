@@ -155,7 +155,7 @@ import Testing
         }
     }
 
-    @Test("What would break the cluster is refused, with the reason, and changes nothing")
+    @Test("A change that would break the cluster is refused with the reason, and changes nothing")
     func refusals() async throws {
         try await withCluster(servers: 3) { cluster in
             let unknown = try await cluster.run(["cluster", "remove", "zoe"])
@@ -229,7 +229,7 @@ import Testing
         }
     }
 
-    @Test("Who is told that a change is done sees it at every server, also at one that was slow to hear of it")
+    @Test("A completed change is visible at every server, even at one that was slow to learn of it")
     func settles() async throws {
         try await withCluster(servers: 3) { cluster in
             let leader = try await Self.status(cluster).leader

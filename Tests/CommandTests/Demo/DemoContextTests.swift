@@ -49,7 +49,7 @@ import Testing
         #expect(try String(contentsOfFile: saved, encoding: .utf8) == text)
     }
 
-    @Test("Of two demos the first is found, then the second, then none") func twoDemos() async throws {
+    @Test("With two demos, commands find the first, then the second, then none") func twoDemos() async throws {
         // The context that a demo of an earlier version left behind.
         let left = #"{"servers":["127.0.0.1:1"],"client-file":"/gone/client.json","saved-by":"starling demo"}"#
         _ = try directory.write(left, to: "config/starling/context.json")

@@ -41,7 +41,7 @@ struct FederationTests {
             input: input)
     }
 
-    @Test("see what people here do, and what they do is seen here", .timeLimit(.minutes(10)))
+    @Test("see the activities of local users, and their own arrive", .timeLimit(.minutes(10)))
     func beingFollowed() async throws {
         let port = Ports.base()
         try await withSite(port: port) { cluster, _ in
@@ -51,7 +51,7 @@ struct FederationTests {
         }
     }
 
-    @Test("are followed by people here, talk to them in public and in private, and move here", .timeLimit(.minutes(10)))
+    @Test("are followed by local users, talk to them in public and in private, and move here", .timeLimit(.minutes(10)))
     func following() async throws {
         let port = Ports.base()
         try await withSite(port: port) { cluster, _ in

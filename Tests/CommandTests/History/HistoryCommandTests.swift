@@ -13,7 +13,7 @@ import Testing
         var unusable: Int
     }
 
-    @Test("A history is written in order, read again without a double, and makes the same posts elsewhere")
+    @Test("A history is exported in order, imported again without duplicates, and gives the same posts in another cluster")
     func roundTrip() async throws {
         try await withCluster(servers: 1) { cluster in
             for tuple in [
@@ -47,7 +47,7 @@ import Testing
         }
     }
 
-    @Test("What cannot be read or written is said, and nothing is left lying about")
+    @Test("Failures to read or write are reported, and leave no files behind")
     func problems() async throws {
         try await withCluster(servers: 1) { cluster in
             let missing = try await cluster.run(["import", "nowhere"])
@@ -58,7 +58,7 @@ import Testing
     }
 
     @Test(
-        "What is written goes through links and into pipes, which stay, and else into a file that is there when it is whole"
+        "Output follows links and goes into pipes without replacing them, and a regular file appears only when it is complete"
     )
     func outputs() throws {
         let directory = try TemporaryDirectory()

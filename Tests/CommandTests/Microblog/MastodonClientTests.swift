@@ -53,7 +53,7 @@ struct MastodonClientTests {
     }
 
     @Test(
-        "behind nginx with TLS, people go on while each server is killed in turn", .thorough,
+        "Users of nginx with TLS keep working while each server is killed in turn", .thorough,
         .timeLimit(.minutes(4)), arguments: ["mastodon_functions.py", "toot_cli.py"])
     func killedBehindProxy(_ script: String) async throws {
         let (port, phone) = (Ports.base(), Ports.base())

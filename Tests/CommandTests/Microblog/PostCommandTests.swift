@@ -29,7 +29,7 @@ struct PostCommandTests {
         }
     }
 
-    @Test("whoever is signed in reads what their page shows: warnings first, and nobody whom they blocked")
+    @Test("A signed-in user sees what their page shows: content warnings first, and no blocked users")
     func signedIn() async throws {
         try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
             let web = "http://\(cluster.httpAddress("a"))"

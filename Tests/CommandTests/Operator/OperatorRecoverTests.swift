@@ -43,7 +43,7 @@ private struct Posts: Decodable {
         try await Program.run(["operator"] + arguments, in: cluster.directory)
     }
 
-    @Test("What is no data directory is said to be none, and not an empty one")
+    @Test("A folder that is not a data directory is reported as such, and not as an empty one")
     func noDirectory() async throws {
         let directory = try TemporaryDirectory()
         for inspecting in [["log", "inspect"], ["log", "verify"], ["snapshot", "inspect"]] {
@@ -117,7 +117,7 @@ private struct Posts: Decodable {
         }
     }
 
-    @Test("Damage is found, named, and exits 1; a directory that is none is not made")
+    @Test("Damage is found and named, and the exit code is 1; a missing directory is not created")
     func inspectAndVerify() async throws {
         try await withCluster(servers: 1) { cluster in
             let post = try await cluster.run(["post", "--user", "alice", "--topic", "last", "hello"])

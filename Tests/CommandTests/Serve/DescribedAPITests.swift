@@ -6,7 +6,7 @@ import Testing
 /// A third party's generator asks a real server everything that the description of its HTTP API allows, and much that it forbids.
 @Suite struct DescribedAPITests {
     @Test(
-        "What the description allows is accepted and answered as described, what it forbids is refused, and nothing fails"
+        "Valid requests are accepted and answered as described, invalid ones are refused, and none fails"
     )
     func schemathesis() async throws {
         let tool = try PythonEnvironment.program("schemathesis", of: "api")

@@ -6,7 +6,7 @@ import Testing
 
 @testable import starling
 
-@Suite("What a server says") struct LogTests {
+@Suite("A server's log") struct LogTests {
 
     private func lines(_ format: ServerLog.Format, _ body: (ServerLog) -> Void) -> [String] {
         let lines = Mutex<[String]>([])

@@ -34,7 +34,7 @@ import Testing
         #expect(missing("\(directory.path)/circle/a") == nil)
     }
 
-    @Test("Without its disk, a server does not begin anew, even where an interrupted start left folders")
+    @Test("Without its disk, a server does not start over, even if an interrupted start left folders")
     func noData() throws {
         let directory = try TemporaryDirectory()
         let root = "22 1 8:1 / / rw - ext4 /dev/sda1 rw"

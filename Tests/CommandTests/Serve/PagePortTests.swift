@@ -31,7 +31,7 @@ struct PagePortTests {
         }
     }
 
-    @Test("What somebody sent is shown where it can run nothing, and passwords are typed unseen, by managers too")
+    @Test("User content is shown where it cannot run scripts, and password fields are masked and work with managers")
     func sandbox() async throws {
         try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
             let password = "a horse on the battery"
@@ -60,7 +60,7 @@ struct PagePortTests {
         }
     }
 
-    @Test("Behind TLS cookies are this host's alone, browsers are to stay with it, and older versions are refused")
+    @Test("With TLS, cookies are restricted to this host, browsers are told to keep using TLS, and older versions are refused")
     func encrypted() async throws {
         let cluster = try await TestCluster(servers: 1)
         defer { cluster.end() }

@@ -2,7 +2,7 @@ import Foundation
 import TestPlan
 import Testing
 
-@Suite("Behind a proxy", .serialized)
+@Suite("Servers behind a proxy", .serialized)
 struct ProxyTests {
     private static let name = "starling.example"
     private static let password = "a horse on the battery"

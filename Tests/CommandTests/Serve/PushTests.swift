@@ -7,7 +7,7 @@ import Testing
 /// Real servers that die, and a phone.
 @Suite("Notifications that survive a server")
 struct PushTests {
-    @Test("what a server was about to send when it died another one sends", .timeLimit(.minutes(5)))
+    @Test("Another server sends the notification that a server was about to send when it died", .timeLimit(.minutes(5)))
     func death() async throws {
         let (device, cluster) = (PushDevice(), try await TestCluster(servers: 3))
         defer { cluster.end() }

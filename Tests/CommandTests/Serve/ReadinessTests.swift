@@ -34,7 +34,7 @@ import Testing
         #expect(failed(status()).isEmpty)
     }
 
-    @Test("What is missing is named") func missing() {
+    @Test("The readiness report names what is missing") func missing() {
         var status = status()
         status.leader = nil
         #expect(failed(status) == ["has-leader: no leader is known in term \(status.term)"])
@@ -63,7 +63,7 @@ import Testing
         #expect(causes(status) == [#"starling_server_overloaded{cause="leader"} 1"#])
     }
 
-    @Test("What a new leader does not know of a member yet is what the member said of itself") func trailing() {
+    @Test("A new leader reports a member's own status until it knows more") func trailing() {
         var cluster = status().cluster
         cluster.members[1].matchIndex = .zero
         cluster.members[2].matchIndex = LogIndex(1_990)
@@ -71,7 +71,7 @@ import Testing
         #expect(cluster.members.map(\.trailsBy) == [0, 0, 10])
     }
 
-    @Test("There is one leader, also while others have not heard that they lead no more") func handover() {
+    @Test("The status shows one leader, even while former leaders have not learned of their replacement") func handover() {
         var cluster = status().cluster
         cluster.members[2].role = .leader
         cluster.compare(leader: NodeID(2))

@@ -75,7 +75,7 @@ import Testing
             UpFile.Places(of: "/etc/starling") == UpFile.Places(data: "/var/lib/starling", logs: "/var/log/starling"))
     }
 
-    @Test("What the service may not write to is said before it starts")
+    @Test("Folders that the service may not write to are reported before it starts")
     func sandbox() throws {
         let shown = """
             StateDirectory=starling/a

@@ -64,7 +64,7 @@ struct PrivateFilesTests {
         #expect(try mode(log) == 0o600)
     }
 
-    @Test("What a server says is so, if a shell made the file and there is no account yet")
+    @Test("A server's log is private if a shell created the file and there is no account yet")
     func served() async throws {
         let cluster = try await TestCluster(servers: 1)
         defer { cluster.end() }
@@ -75,7 +75,7 @@ struct PrivateFilesTests {
         #expect(try mode(log) == 0o600)
     }
 
-    @Test("A demo's directory is so, and the logs that an earlier version left there")
+    @Test("A demo's directory is private, and so are the logs that an earlier version left there")
     func demo() throws {
         let directory = try TemporaryDirectory()
         let demo = DemoDirectory(path: directory.path + "/new/demo")
@@ -105,7 +105,7 @@ struct PrivateFilesTests {
         #expect(try write("old", forSameReaders: false) == 0o600)
     }
 
-    @Test("What a secret is printed to is so if a shell made it for all; a group keeps what somebody gave it")
+    @Test("A file that receives a secret becomes private if a shell made it world-readable; a group keeps its given rights")
     func printed() throws {
         let directory = try TemporaryDirectory()
         let path = try directory.write("", to: "printed")

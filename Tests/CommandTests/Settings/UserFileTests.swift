@@ -35,7 +35,7 @@ import TupleSpace
         #expect(file.servers.map(\.settings) == [[.data: directory.path + "/d", .logLevel: "debug"]])
     }
 
-    @Test("What `config validate` calls good starts: it reads the files that are named, too")
+    @Test("Settings that `config validate` accepts can start a server: it also reads the files that they name")
     func validate() async throws {
         _ = try directory.write("user: ada\ntoken-file:\nlog-level:\n", to: "good.yaml")
         // The home directory is what HOME says.

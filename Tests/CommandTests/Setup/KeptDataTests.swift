@@ -119,7 +119,7 @@ import WriteAheadLog
         #expect(FileManager.default.fileExists(atPath: disk + ".before-now/identity"))
     }
 
-    @Test("Of several servers, one is named, and files that the others use stay")
+    @Test("With several servers, a reset needs a name, and keeps the files that the others use")
     func severalServers() throws {
         for file in ["a.yaml", "b.yaml", "client.json"] { _ = try directory.write("", to: "etc/\(file)") }
         let error = #expect(throws: CLIError.self) { try SetupReset(name: nil, places: places).chosenServer() }

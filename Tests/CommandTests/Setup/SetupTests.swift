@@ -55,7 +55,7 @@ import Testing
         #expect(try SetupCommand.parse([]).sharedFlags(plan) == flags)
     }
 
-    @Test("Whoever repeats it finds what was said, and keeps what they wrote themselves")
+    @Test("Repeating setup finds the earlier answers, and keeps the operator's own edits")
     func repeated() throws {
         for pages in [
             SetupPlan.Pages.acme, .proxy("10.0.0.9,10.0.0.8"),
@@ -131,7 +131,7 @@ import Testing
         #expect(!Certbot.isWanted("old.example", in: places))
     }
 
-    @Test("Whoever had a certificate by certbot gets the one of all servers when setup is repeated")
+    @Test("Repeating setup replaces a certificate from certbot with the one that all servers share")
     func changeOver() throws {
         let former: [Setting: String] = [
             .peer: "10.0.0.1:7440", .publicAddress: "https://starling.example",

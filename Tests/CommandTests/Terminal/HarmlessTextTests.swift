@@ -7,7 +7,7 @@ import TupleJSON
 @testable import starling
 
 /// Text from other users must not control the terminal that shows it.
-@Suite("What a terminal is told")
+@Suite("Terminal output")
 struct HarmlessTextTests {
     @Test(
         "has nothing in it that a terminal would obey or hide",
@@ -34,7 +34,7 @@ struct HarmlessTextTests {
         #expect(text.harmless() == text)
     }
 
-    @Test("names the server of an author from elsewhere, who may be called like somebody here")
+    @Test("A remote author is shown with their instance, because a local user may have the same name")
     func authors() {
         let status: JSON = ["id": "1", "message": "hello", "account": ["username": "bob", "acct": "bob@b.example"]]
         #expect(PostText(status).post.user.text == "bob@b.example")

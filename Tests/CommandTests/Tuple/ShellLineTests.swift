@@ -63,7 +63,7 @@ import TupleSpace
         #expect(completion.candidates.count == count, "\(completion.candidates)")
     }
 
-    @Test("Of what was seen, the newest is kept") func bounded() {
+    @Test("Completion keeps the newest values that it has seen") func bounded() {
         let seen = SeenTuples()
         for number in 0..<300 {
             seen.use("space-\(number)")

@@ -80,7 +80,7 @@ import Testing
         }
     }
 
-    @Test("Of many who write the same unless it is there, one does")
+    @Test("Exactly one of many concurrent writes with --if-absent succeeds")
     func absence() async throws {
         try await withCluster(servers: 1) { cluster in
             let run = [

@@ -2,7 +2,7 @@ import Testing
 
 @testable import starling
 
-@Suite("Who watches over a server") struct SupervisorTests {
+@Suite("The supervisor of a server") struct SupervisorTests {
     /// A supervisor whose times are seconds, and what it wants.
     private struct Watched {
         var supervisor = Supervisor("a")
@@ -61,7 +61,7 @@ import Testing
         #expect(watched.wait().actions == [.start])
     }
 
-    @Test("One that is to begin anew ends first, and does not have to be told twice") func beginsAnew() {
+    @Test("A restart stops the server first, and a second request changes nothing") func beginsAnew() {
         var watched = Watched()
         watched.serve()
         #expect(watched.deeds(.restart) == [.terminate])

@@ -84,7 +84,7 @@ import Testing
     }
 
     @Test(
-        "What is wrong in the file is named with its line, and nothing is started",
+        "An error in the file is reported with its line, and nothing is started",
         arguments: [
             ("servers:\n  - name: a\n    dat: x\n", "line 3: \"dat\" is not a setting of a server"),
             ("servers:\n  - data: x\n", "line 2: each server needs a name"),

@@ -56,7 +56,7 @@ struct BlobDirectoryTests {
         }
     }
 
-    @Test("What is received in pieces gets its name only if it is what the name says")
+    @Test("A blob that arrives in pieces gets its name only if its hash matches")
     func received() throws {
         let files = SimulatedFileSystem(seed: 1)
         var directory = directory(files)

@@ -15,7 +15,7 @@ struct BlobExchangeTests {
         return settings
     }
 
-    @Test("What is added is on a majority's disks before it counts, and soon on all")
+    @Test("A new blob is on a majority of disks before it counts, and soon on all")
     func added() {
         let world = BlobWorld(3)
         world.crash(2)
@@ -72,7 +72,7 @@ struct BlobExchangeTests {
         #expect(!BlobMembers(Configuration(members: []), own: NodeID(1), isOpen: true).isOpen)
     }
 
-    @Test("Who asks for what is not here gets it from another server, and nobody's loss keeps it from that")
+    @Test("A missing blob is fetched from another server, even if any one server is lost")
     func found() {
         let world = BlobWorld(3)
         world.crash(2)
@@ -144,7 +144,7 @@ struct BlobExchangeTests {
         #expect(known(at: 0) == [0, nil, 0], "who says nothing may lack anything by now")
     }
 
-    @Test("What nobody refers to goes after two hours, and not if it was added again")
+    @Test("An unreferenced blob is removed after two hours, unless it was added again")
     func unreferred() {
         for mutations in [[], BlobMutations.addingRenewsNothing] {
             let world = BlobWorld(3, settings: settings(mutations))
@@ -245,7 +245,7 @@ struct BlobExchangeTests {
         #expect(world.wait(milliseconds: 60_000) { contents.allSatisfy { world.has(BlobID(of: $0), at: 1) } })
     }
 
-    @Test("What nobody had is asked for ten times a second when its time has come, also if nothing else happens")
+    @Test("A blob that no server had is requested ten times a second once it is due, even if nothing else happens")
     func again() {
         var exchange = BlobExchange(own: NodeID(1), stored: [], now: .zero, seed: 1)
         var members = BlobMembers()
@@ -268,7 +268,7 @@ struct BlobExchangeTests {
         #expect(count == 9)
     }
 
-    @Test("What is lost again before a majority has it does not count")
+    @Test("A copy that is lost before a majority has the blob does not count")
     func lostWhileAdded() {
         var exchange = BlobExchange(own: NodeID(1), stored: [], now: .zero, seed: 1)
         var members = BlobMembers()
@@ -307,7 +307,7 @@ struct BlobExchangeTests {
             ])
     }
 
-    @Test("At most 512 KiB are under way from a server, and who waits is served before what is only missing")
+    @Test("At most 512 KiB are in flight from a server, and waiting readers are served before background fetches")
     func window() {
         var exchange = BlobExchange(own: NodeID(1), stored: [], now: .zero, seed: 1)
         var members = BlobMembers()

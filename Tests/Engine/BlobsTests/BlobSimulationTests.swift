@@ -7,7 +7,7 @@ import Testing
 /// Uploads, posts that are written and deleted, and all that may go wrong meanwhile; then what was promised must be so.
 @Suite("Simulated blobs")
 struct BlobSimulationTests {
-    @Test("What a tuple refers to is on every disk in the end, whatever went wrong", arguments: UInt64(0)..<12)
+    @Test("Every referenced blob ends up on every disk, despite any faults", arguments: UInt64(0)..<12)
     func promises(seed: UInt64) {
         #expect(BlobRun(seed: seed, []).violation() == nil)
     }

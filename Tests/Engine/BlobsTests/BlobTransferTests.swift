@@ -10,7 +10,7 @@ struct BlobTransferTests {
 
     private func time(_ milliseconds: UInt64) -> MonotonicTime { .zero.advanced(byMilliseconds: milliseconds) }
 
-    @Test("What comes late counts, whoever sent it, also where parts of it were asked for again")
+    @Test("Late pieces count from any sender, even if parts of them were requested again")
     func late() {
         var transfer = BlobTransfer()
         let beginning = BlobTransfer.Piece(offset: 0, count: 100)
@@ -36,7 +36,7 @@ struct BlobTransferTests {
             ])
     }
 
-    @Test("What was asked for beyond the end, before anybody said where it is, is asked for no more")
+    @Test("Pieces beyond the end are not requested again once the size is known")
     func shorter() {
         var transfer = BlobTransfer()
         _ = transfer.takeNext(upTo: 100, at: time(0))
@@ -70,7 +70,7 @@ struct BlobTransferTests {
         #expect(line.timeout(atLeast: 1_000) == 4_000)
     }
 
-    @Test("What nobody has waits once for its next turn, however often somebody asks for it")
+    @Test("A blob that no server has is queued once for its next turn, however often it is requested")
     func missing() {
         let id = BlobID(of: [1])
         var missing = MissingBlobs([id])

@@ -182,7 +182,7 @@ struct FrameTests {
         }
     }
 
-    @Test("what is peeked of a reply is what decoding says")
+    @Test("Peeking at a reply agrees with decoding it")
     func peek() throws {
         let stored = StoredTuple(id: TupleID(1), tuple: Tuple([.int(1)]))
         let position = Position(index: 1, ordinal: 0)

@@ -23,7 +23,7 @@ struct SessionLedgerTests {
         #expect(ledger.unacknowledgedCount == 0)
     }
 
-    @Test("behind a command that waits, single numbers are told once")
+    @Test("Numbers after a waiting command are acknowledged singly, and once")
     func singles() {
         var ledger = ledger()
         for _ in 1...4 { _ = ledger.begin() }
@@ -35,7 +35,7 @@ struct SessionLedgerTests {
         #expect(ledger.begin() == header(7, below: 4))
     }
 
-    @Test("what a command told that was given up is told again, unless the floor has passed it")
+    @Test("Acknowledgements of an abandoned command are sent again, unless the floor has passed them")
     func abandoned() {
         var ledger = ledger()
         for _ in 1...3 { _ = ledger.begin() }
@@ -107,7 +107,7 @@ struct SessionLedgerTests {
     }
 
     @Test(
-        "whatever comes in whatever order, the server is told all that was acknowledged and nothing else",
+        "In any order of events, the server learns of all acknowledgements and of nothing else",
         arguments: 0..<50)
     func properties(seed: Int) {
         var chance = SplitMix(seed: UInt64(seed))

@@ -58,7 +58,7 @@ struct AddressTests {
         }
     }
 
-    @Test("Of two voters one moves, on which the other waits")
+    @Test("One of two voters moves, while the other waits for it")
     func oneOfTwo() async throws {
         try await withCluster(2) { cluster in
             let moving = try await cluster.follower()

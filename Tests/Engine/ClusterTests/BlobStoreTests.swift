@@ -73,7 +73,7 @@ struct BlobStoreTests {
         }
     }
 
-    @Test("What was added while a server was away, and what a new one lacks, comes by itself")
+    @Test("A server fetches by itself the blobs that were added while it was away, or before it joined")
     func missing() async throws {
         try await withCluster(3) { cluster in
             // The cluster knows that all servers support files only after it has heard from each.
@@ -121,7 +121,7 @@ struct BlobStoreTests {
         }
     }
 
-    @Test("What nothing refers to goes, once all that do are known")
+    @Test("Unreferenced blobs are removed once all references are known")
     func unreferred() async throws {
         try await withCluster(1, configure: { $0.blobSettings.keptMilliseconds = 100 }) { cluster in
             let (kept, loose) = (try await add([1], at: cluster[0]), try await add([2], at: cluster[0]))

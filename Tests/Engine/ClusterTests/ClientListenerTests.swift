@@ -87,7 +87,7 @@ struct ClientListenerTests {
         }
     }
 
-    @Test("What needs nobody else is answered at once, though nothing else happens in the cluster")
+    @Test("A request that needs no other server is answered at once, even in an idle cluster")
     func atOnce() async throws {
         try await withServer { address, key in
             let client = try RawClient(to: address, key: key)
@@ -160,7 +160,7 @@ struct ClientListenerTests {
         }
     }
 
-    @Test("A server that has lost the others refuses keep-alives, so that whoever only waits goes elsewhere")
+    @Test("A server that has lost the others refuses keep-alives, so that waiting clients move to another server")
     func cutOff() async throws {
         try await withCluster(3) { cluster in
             for other in 1...2 { try await cluster.stop(other, handsOver: false) }

@@ -8,7 +8,7 @@ import TupleSpace
 struct ClientSocketTests {
     private func second(_ number: UInt64) -> MonotonicTime { .zero.advanced(byMilliseconds: number * 1_000) }
 
-    @Test("who says nothing does not stay")
+    @Test("A silent connection is closed")
     func silent() {
         var sockets = ClientSockets(limit: 10)
         sockets.accepted(7, at: second(0))
@@ -21,7 +21,7 @@ struct ClientSocketTests {
         #expect(sockets.takeDue(at: second(1_061)) == [8])
     }
 
-    @Test("of too many the oldest end that have said nothing")
+    @Test("With too many connections, the oldest silent ones are closed")
     func tooMany() {
         var sockets = ClientSockets(limit: 3)
         for descriptor in 1...5 { sockets.accepted(Int32(descriptor), at: second(0)) }

@@ -9,7 +9,7 @@ import ZeroMQ
 @testable import Replica
 
 /// A routing id is no proof: a client may wish for any, also for one that another has, or had a moment ago.
-@Suite("What a connection has proved is its own", .serialized)
+@Suite("Credentials belong to the connection that proved them", .serialized)
 struct ConnectionRightsTests {
     enum Owner: CaseIterable {
         case isConnected, hasLeft
@@ -100,7 +100,7 @@ struct ConnectionRightsTests {
         }
     }
 
-    @Test("What a client has asked for does not go to the next with its routing id", arguments: [true, false])
+    @Test("Replies for a client do not reach the next client with the same routing id", arguments: [true, false])
     func replies(isEncrypted: Bool) async throws {
         try await withClientPort(isEncrypted: isEncrypted) { cluster, port in
             try await onThread {

@@ -12,7 +12,7 @@ private let posts = 10_000
 private let posts = 100_000
 #endif
 
-@Suite("What outlives a server", .serialized)
+@Suite("Durability across restarts", .serialized)
 struct DurabilityTests {
     private func writeJobs(_ numbers: Range<Int>, _ client: StarlingClient) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in

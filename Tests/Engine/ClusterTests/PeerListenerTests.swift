@@ -42,7 +42,7 @@ struct PeerListenerTests {
         return frame
     }
 
-    @Test("Whoever holds no member's key gets nowhere, whatever it says")
+    @Test("A peer without a member's key achieves nothing, whatever it sends")
     func strangers() async throws {
         try await withCluster(3) { cluster in
             let term = cluster[0].status.term
@@ -70,7 +70,7 @@ struct PeerListenerTests {
     }
 
     @Test(
-        "What a member may not say is refused, counted and told with the reason; what is old or repeated changes nothing"
+        "A member's invalid messages are refused, counted and reported with the reason; old or repeated ones change nothing"
     )
     func refused() async throws {
         try await withCluster(3) { cluster in

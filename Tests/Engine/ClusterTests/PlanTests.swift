@@ -30,7 +30,7 @@ struct PlanTests {
     }
 
     @Test(
-        "What is no address gets a sentence with the right form",
+        "An invalid address gets a message that shows the right form",
         arguments: [
             ("a=http://h:7440", "remove the text before the host"), ("a=h:7440;b=h:7441", "by commas"),
             ("a=h", "the port is missing"), ("a=::1:7440", "in brackets"), ("a=h:0", "from 1 to 65535"),
@@ -63,7 +63,7 @@ struct PlanTests {
         #expect(error?.problem == "address h:7460 appears twice")
     }
 
-    @Test("What is written is read again; secrets are readable by their owner only; nothing is overwritten")
+    @Test("Written files can be read back; secrets are readable by their owner only; nothing is overwritten")
     func files() throws {
         defer { try? FileManager.default.removeItem(atPath: directory) }
         let plan = try ClusterPlan(try ServerPlacement.parse(list: "b=h:7441,a=h:7440"))

@@ -5,7 +5,7 @@ import Testing
 
 @testable import Cluster
 
-@Suite("What a server did lately")
+@Suite("A server's recent activity")
 struct RecentActivityTests {
     @Test("is kept by the second, as rates and means, for two minutes")
     func seconds() {

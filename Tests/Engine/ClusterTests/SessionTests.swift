@@ -25,7 +25,7 @@ struct SessionTests {
     }
 
     @Test(
-        "What was asked at a server that stops is asked again at another, and done once",
+        "A request to a server that stops is repeated at another, and done once",
         arguments: [(ofLeader: false, handsOver: true), (false, false), (true, true), (true, false)])
     func another(ofLeader: Bool, handsOver: Bool) async throws {
         try await withCluster(3) { cluster in

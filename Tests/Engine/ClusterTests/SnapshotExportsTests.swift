@@ -5,9 +5,9 @@ import Testing
 
 @testable import Cluster
 
-@Suite("Who waits for a snapshot")
+@Suite("Requests that wait for a snapshot")
 struct SnapshotExportsTests {
-    @Test("A wish made while a snapshot is under way is fulfilled by the next one") func wishes() {
+    @Test("A request made while a snapshot is in progress is served by the next one") func wishes() {
         var exports = SnapshotExports()
         #expect(exports.isIdle && !exports.wantsNewer(than: .zero, at: .zero))
         exports.wish(LogIndex(10))

@@ -178,7 +178,7 @@ struct ObjectStorageTests {
         }
     }
 
-    @Test("what else is in the bucket is none of them, and does not keep the list from its end")
+    @Test("Other objects in the bucket are ignored, and do not end the listing early")
     func otherFiles() async throws {
         let (own, other) = (BlobID(of: [1]), BlobID(of: [2]))
         let receiver = try await Receiver.start { _, number in
@@ -235,7 +235,7 @@ struct ObjectStorageTests {
         #expect(receiver.requests.last?.target == "/?list-type=2&prefix=folder%2F")
     }
 
-    @Test("what is added again after the list was made stays")
+    @Test("A picture that is added again after the listing is not deleted")
     func addedAgain() async throws {
         for (writtenNow, isDeleted) in [("2026-12-21T04:00:00", true), ("2026-12-21T07:59:00", false)] {
             let id = BlobID(of: [1])
@@ -252,7 +252,7 @@ struct ObjectStorageTests {
         }
     }
 
-    @Test("who asks for one while it comes shares the download")
+    @Test("Concurrent requests for a picture share one download")
     func sharedDownload() async throws {
         let receiver = try await Receiver.start { _, _ in .init(200, body: [1], after: .milliseconds(300)) }
         let url = try #require(OutgoingURL("http://127.0.0.1:\(receiver.port)/pictures"))

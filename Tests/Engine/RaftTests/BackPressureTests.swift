@@ -33,7 +33,7 @@ struct BackPressureTests {
         #expect(throws: ProposalRefusal.busy) { try bench.node.propose([1], into: &effects) }
     }
 
-    @Test("Requests under way to one follower are bounded, whatever the others do")
+    @Test("Requests in flight to one follower are bounded, whatever the others do")
     func inflightRequests() {
         var bench = Bench.leader {
             $0.maximumInflightRequests = 3
@@ -54,7 +54,7 @@ struct BackPressureTests {
         #expect(bench.node.checkInvariants() == [])
     }
 
-    @Test("Bytes under way to one follower are bounded")
+    @Test("Bytes in flight to one follower are bounded")
     func inflightBytes() {
         var bench = Bench.leader {
             $0.maximumInflightBytes = 100

@@ -24,7 +24,7 @@ struct CommitTellingTests {
         bench.step(.tick(MonotonicTime(nanoseconds: 3_000_000_000 + microseconds * 1_000)))
     }
 
-    @Test("At once where somebody waits elsewhere, and after a millisecond where nobody does")
+    @Test("A commit is announced at once if a client of another server waits, and otherwise after a millisecond")
     func timeout() throws {
         var bench = Bench.leader()
         let awaited = try propose(&bench, isAwaitedElsewhere: true)

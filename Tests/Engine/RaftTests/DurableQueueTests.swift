@@ -2,7 +2,7 @@ import Testing
 
 @testable import Raft
 
-@Suite("What waits for the disk")
+@Suite("Messages that wait for the disk")
 struct DurableQueueTests {
     private func message(_ result: AppendResponse.Result, term: UInt64 = 1, to: UInt64 = 2) -> Message {
         Message(

@@ -199,7 +199,7 @@ struct LearnerTests {
         #expect(cluster.problems == [])
     }
 
-    @Test("Who is told of a newer configuration reaches its members, and votes by its own log all the same")
+    @Test("A server that learns of a newer configuration reaches its members, but still votes by its own log")
     func learning() throws {
         var bench = Bench(term: 1)
         var newer = TestCluster.configuration(4)

@@ -105,7 +105,7 @@ struct LeaseScenarioTests {
         return cluster.servers[0].confirmed.filter { $0.index < place.index }.count
     }
 
-    @Test("Whoever heard a leader just now votes for nobody, and learns no term of a candidate")
+    @Test("A server that has just heard a leader votes for nobody, and ignores a candidate's term")
     func votesRespectLeases() throws {
         #expect(try voteWithinALease([], crash: false) == 0)
         #expect(try voteWithinALease(.votesBreakLease, crash: false) == 1)

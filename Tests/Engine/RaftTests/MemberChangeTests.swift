@@ -220,7 +220,7 @@ struct MemberChangeTests {
         #expect(cluster[1].configuration[id(2)]?.nextPublicKey == nil)
     }
 
-    @Test("What is wrong is refused with the reason, and changes nothing")
+    @Test("An invalid change is refused with the reason, and changes nothing")
     func refusals() throws {
         var cluster = TestCluster(3)
         #expect(cluster.refusal(1, .remove(2)) == .notLeader(known: nil))

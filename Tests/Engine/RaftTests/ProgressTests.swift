@@ -54,7 +54,7 @@ struct ProgressTests {
         #expect(progress.believesRejection(of: LogIndex(9), sentAt: 7))
     }
 
-    @Test("What was sent last and is compacted away is asked for again")
+    @Test("The last entry sent is probed again if it has been compacted")
     func lostBehindACompaction() throws {
         var settings = Settings.fixed
         settings.maximumInflightRequests = 1

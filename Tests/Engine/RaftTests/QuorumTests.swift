@@ -19,7 +19,7 @@ struct QuorumTests {
         }
     }
 
-    @Test("Of two sets both must agree")
+    @Test("In a joint configuration both sets must agree")
     func joint() {
         let joint = sets([[1, 2, 3], [3, 4, 5]])
         #expect(!joint.hasMajority { $0.rawValue <= 3 })

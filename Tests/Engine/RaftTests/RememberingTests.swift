@@ -43,7 +43,7 @@ struct RememberingTests {
         #expect(vote != nil && bench.votes == [])
     }
 
-    @Test("Whoever has as much by now, or leads, is not stopped by a reminder")
+    @Test("A reminder does not stop a server that has caught up, or that leads")
     func complete() {
         var complete = Bench(term: 3, log: [1, 2])
         complete.step(.reminded(of: LogIndex(2), in: Term(3)))
@@ -55,7 +55,7 @@ struct RememberingTests {
 
     private func reminders(_ bench: Bench) -> [LogIndex] { bench.last.reminders.map { $0.index } }
 
-    @Test("A leader remembers what others acknowledged, also when it leads no more")
+    @Test("A leader remembers what others acknowledged, even after it has stepped down")
     func leaderRemembers() throws {
         var bench = Bench.leader()
         for _ in 0..<2 {
@@ -126,7 +126,7 @@ struct RememberingTests {
         #expect(ordinary.last.lostEntries == nil && ordinary.log == [1, 3])
     }
 
-    @Test("What is committed here stays, and a leader that has something else there is told of")
+    @Test("Committed entries stay, and a leader with conflicting entries is reported")
     func applied() {
         var bench = Bench(term: 1)
         bench.hearAppend([1, 1], behind: 0, 0, commit: 2, term: 1)

@@ -5,7 +5,7 @@ import Testing
 /// On a busy machine leaders are late and not dead.
 @Suite("Needless elections")
 struct TimeoutFloorTests {
-    @Test("Each needless election doubles the patience up to a limit, and quiet time takes it back")
+    @Test("Each needless election doubles the extra timeout up to a limit, and quiet time reduces it again")
     func doubles() {
         func at(_ minutes: UInt64) -> MonotonicTime { MonotonicTime(nanoseconds: minutes * 60_000_000_000) }
         var timeoutFloor = TimeoutFloor()
@@ -75,7 +75,7 @@ struct TimeoutFloorTests {
         #expect(timeout(leaderSilentFor: 400, .needlessElectionsForgotten) == 150)
     }
 
-    @Test("What a process missed while it stood still is nobody's silence")
+    @Test("The time for which a process was paused does not count as a peer's silence")
     func standstill() {
         func leads(_ mutations: Mutations) -> Bool {
             var bench = Bench.leader { $0.mutations = mutations }

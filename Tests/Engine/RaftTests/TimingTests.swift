@@ -106,7 +106,7 @@ struct TimingTests {
         #expect(role(.lateAnswersAreLost) == .preCandidate)
     }
 
-    @Test("Of two servers that ask at once one gives way")
+    @Test("If two servers ask for votes at once, one gives way")
     func oneGivesWay() {
         var cluster = TestCluster(3)
         cluster.crash(3)

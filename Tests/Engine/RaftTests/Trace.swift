@@ -96,7 +96,7 @@ extension ChangeRefusal {
         switch self {
         case .notLeader(let known): "not leader; the leader is \(known?.letter ?? "unknown")"
         case .notReady: "in a moment: nothing of this term is committed yet"
-        case .inFlight(let index): "the change at \(index) is under way"
+        case .inFlight(let index): "the change at \(index) is in progress"
         case .transferring(let target): "leadership goes to \(target.letter)"
         case .noChanges: "no changes"
         case .nothingToDo: "all is so already"

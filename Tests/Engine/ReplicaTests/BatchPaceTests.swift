@@ -24,12 +24,12 @@ struct BatchPaceTests {
         #expect(isTime(BatchPace(), 300, inFlight: 300, 10_100), "one of two clients")
     }
 
-    @Test("Under load a small batch waits for more, as long as an entry is under way, but no longer than a millisecond")
+    @Test("Under load a small batch waits for more, as long as an entry is in flight, but no longer than a millisecond")
     func gathers() {
         let pace = pace(usually: 20_000)
         #expect(!isTime(pace, 300, inFlight: 300, 10_100))
         #expect(isTime(pace, 10_000, inFlight: 300, 10_100), "half of what is usual")
-        #expect(!isTime(pace, 10_000, inFlight: 15_000, 10_100), "less than what is under way")
+        #expect(!isTime(pace, 10_000, inFlight: 15_000, 10_100), "less than what is in flight")
         #expect(isTime(pace, 300, inFlight: 300, 11_000))
     }
 
@@ -41,7 +41,7 @@ struct BatchPaceTests {
         #expect(isTime(pace, 100_000, inFlight: 500_000, idle: false, 10_100))
     }
 
-    @Test("What was usual is soon forgotten")
+    @Test("The usual load is soon forgotten")
     func forgets() {
         var pace = pace(usually: 20_000)
         for _ in 0..<40 { pace.proposed(commands: 1, inFlight: 300, at: at(20_000)) }
@@ -64,7 +64,7 @@ struct BatchPaceTests {
         #expect(isTime(after: 32, 8, 13_000), "the others have left")
         #expect(!isTime(after: 16, 16, isCommitted: false, 11_000), "two groups become one")
         #expect(isTime(after: 4, 1, 10_100), "a few clients are no group")
-        #expect(isTime(after: 500, 128, 10_100), "a crowd has several entries under way")
+        #expect(isTime(after: 500, 128, 10_100), "a crowd has several entries in flight")
     }
 
     @Test("The last client of a group waits only once")

@@ -168,7 +168,7 @@ struct ClockTests {
         #expect(world.servers.indices.allSatisfy { told($0).last == .clockIsRight(id) && told($0).count == 2 })
     }
 
-    @Test("Of two servers nobody knows which is right: that is said, and the time goes on as before")
+    @Test("With two servers it is unknown which clock is right: that is reported, and the time continues as before")
     func two() {
         var world = World(2)
         let leader = world.elect()

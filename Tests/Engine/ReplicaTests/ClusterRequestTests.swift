@@ -95,7 +95,7 @@ struct ClusterRequestTests {
         #expect(world.servers[i].replica.configuration.members.count == 4)
     }
 
-    @Test("What cannot be done is refused with a code and a sentence, also at a follower")
+    @Test("An impossible change is refused with a code and a message, also at a follower")
     func refused() {
         var world = World(3)
         world.elect()
@@ -124,7 +124,7 @@ struct ClusterRequestTests {
         return member
     }
 
-    @Test("What is so already is done")
+    @Test("A change that is already in effect succeeds")
     func nothingToDo() {
         var world = World(3)
         let leader = world.elect()
@@ -139,7 +139,7 @@ struct ClusterRequestTests {
     }
 
     @Test(
-        "Of two changes at once the second waits for a second, is refused then, and can be made when the first is complete"
+        "The second of two concurrent changes waits for a second, is then refused, and succeeds once the first is complete"
     )
     func twoAtOnce() {
         var world = World(3)
@@ -184,7 +184,7 @@ struct ClusterRequestTests {
         }
     }
 
-    @Test("Without a leader nothing was done; with one that does not answer nobody knows; both within the patience")
+    @Test("Without a leader nothing was done, and with a silent one the outcome is unknown; both are reported within the timeout")
     func timeout() {
         var world = World(3) { $0.clusterTimeoutMilliseconds = 3_000 }
         let leader = world.elect()
@@ -210,7 +210,7 @@ struct ClusterRequestTests {
         #expect(tokens.filter { code(world.outcome(i, $0)) == "busy" }.count == 70 - ClusterRequestQueue.maximumAsked)
     }
 
-    @Test("Whoever is no member is refused, counted, and told why")
+    @Test("A request of a non-member is refused with the reason, and counted")
     func notMember() {
         var world = World(3, spares: 1)
         let leader = world.elect()

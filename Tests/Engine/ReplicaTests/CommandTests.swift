@@ -22,7 +22,7 @@ struct CommandTests {
         #expect(world.reply(follower, seen) == .count(1), "a client reads its own writes where it wrote them")
     }
 
-    @Test("What a leader took and lost with its leadership is sent to the next, and done once")
+    @Test("A command that a leader lost with its leadership is sent to the next, and done once")
     func leaderChange() {
         var world = World(3)
         let old = world.elect()
@@ -78,7 +78,7 @@ struct CommandTests {
         #expect(world.servers[leader].replica.machine.heldCount == 1)
     }
 
-    @Test("Without any leader a command fails as certainly not done, when its patience ends")
+    @Test("Without any leader a command fails as certainly not done, when its timeout ends")
     func noLeader() {
         var world = World(3)
         world.crash(1)
@@ -121,7 +121,7 @@ struct CommandTests {
         #expect(world.servers[follower].replica.pendingCommandCount == 0)
     }
 
-    @Test("What may be in the log already is never answered busy, however full the leader is")
+    @Test("A command that may be in the log already is never answered busy, however full the leader is")
     func neverBusyAfterProposal() {
         var world = World(1) {
             $0.maximumBatchBytes = 100

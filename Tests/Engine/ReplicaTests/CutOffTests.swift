@@ -19,7 +19,7 @@ struct CutOffTests {
     }
 
     @Test(
-        "Clients of a server that nobody hears, and that hears nobody, are soon told to go elsewhere; a gateway's callers are not"
+        "Clients of an isolated server are soon told to use another one; a gateway's callers are not"
     )
     func bothWays() {
         var (world, follower, other) = begin()
@@ -74,7 +74,7 @@ struct CutOffTests {
         #expect(world.replyCount(follower, sent) == 0)
     }
 
-    @Test("A server that began anew is not called cut off for what its leader heard of it before")
+    @Test("A restarted server does not count as cut off because of what its leader heard before the restart")
     func restarted() {
         var (world, follower, _) = begin()
         let id = NodeID(UInt64(follower + 1))
@@ -92,7 +92,7 @@ struct CutOffTests {
         #expect(said > 5_000_000_000, "what its leader says is of the life before")
     }
 
-    @Test("A subscriber that hears nothing is sent elsewhere when it would be told so")
+    @Test("A subscriber without events is sent to another server at its next heartbeat")
     func subscriber() {
         var (world, follower, _) = begin()
         let client = world.token()

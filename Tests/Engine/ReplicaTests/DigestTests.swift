@@ -31,7 +31,7 @@ struct DigestTests {
         }
     }
 
-    @Test("Of two, the follower stops after a while, and the leader goes on")
+    @Test("With two servers, the follower stops after a while, and the leader continues")
     func two() {
         var follower = history(1)
         var leader = history(9)
@@ -43,7 +43,7 @@ struct DigestTests {
         #expect(verdicts.first == .differs && verdicts.last == .weAreOdd)
     }
 
-    @Test("What is not known here is not judged")
+    @Test("An unknown checkpoint is not judged")
     func unknown() {
         var one = history(1)
         #expect(one.compare(NodeID(2), at: LogIndex(1_000_000), digest: 9, leads: false) == .unknown)
@@ -75,7 +75,7 @@ struct DigestTests {
         for i in world.servers.indices where i != odd { #expect(world.servers[i].fatal == nil) }
     }
 
-    @Test("Who is no member any more has no say")
+    @Test("A former member's digest does not count")
     func departed() {
         var right = history(9)
         #expect(right.compare(NodeID(2), at: at, digest: 1, leads: false) == .differs)

@@ -49,7 +49,7 @@ struct FeatureLevelTests {
     private func levels(_ world: World) -> [UInt32] { world.servers.map(\.replica.machine.featureLevel) }
 
     @Test(
-        "What an older program would not know is refused while there may be one, wherever it is asked, and taken afterwards",
+        "Every server refuses a new command while an older program may be running, and accepts it afterwards",
         arguments: [FeatureLevels.released, FeatureLevels.highest])
     func refused(level: UInt32) {
         var world = World(3, featureLevel: level) { $0.raft.supportedFeatureLevel = level }
@@ -94,7 +94,7 @@ struct FeatureLevelTests {
         #expect(levels(world) == [0, FeatureLevels.released, FeatureLevels.released])
     }
 
-    @Test("What a leader of the first release refuses in a cluster one of whose servers was never heard is unsupported")
+    @Test("A command that a leader of the first release refuses is unsupported, if one server was never heard")
     func refusedByOlderLeader() {
         var world = World(3, featureLevel: 1) { $0.raft.supportedFeatureLevel = 1 }
         let leader = world.elect()

@@ -22,7 +22,7 @@ struct ForeseenRefusalTests {
 
     private func lastIndex(_ world: World, _ i: Int) -> LogIndex { world.servers[i].replica.status.last }
 
-    @Test("What a stranger may not do is refused at any server and does not stand in the log", arguments: [0, 1])
+    @Test("An anonymous client's forbidden command is refused at any server, and stays out of the log", arguments: [0, 1])
     func strangers(follower: Int) {
         var (world, leader) = world()
         let asked = follower == 0 ? leader : world.followers[0]
@@ -46,7 +46,7 @@ struct ForeseenRefusalTests {
         #expect(lastIndex(world, leader) == before)
     }
 
-    @Test("A server that is behind does not refuse what was allowed elsewhere before")
+    @Test("A server that is behind does not refuse a command that another server has already allowed")
     func behind() {
         var (world, leader) = world()
         let follower = world.followers[0]
@@ -89,7 +89,7 @@ struct ForeseenRefusalTests {
         #expect(lastIndex(world, leader) == before)
     }
 
-    @Test("What a refused command acknowledges is acknowledged")
+    @Test("The acknowledgements of a refused command take effect")
     func acknowledged() {
         var (world, leader) = world()
         world.command(leader, .write(space: "open", tuple: Tuple([.int(1)])), 2)
@@ -102,7 +102,7 @@ struct ForeseenRefusalTests {
         #expect(world.servers[leader].replica.machine.heldCount == 0)
     }
 
-    @Test("What an older leader would not know is not sent to it")
+    @Test("An older leader is not sent commands that it would not know")
     func olderLeader() {
         var world = World(3, featureLevel: 5) { $0.raft.supportedFeatureLevel = 5 }
         let leader = world.elect()
@@ -114,7 +114,7 @@ struct ForeseenRefusalTests {
         #expect(world.failure(follower, token) == .unsupported, "before anybody was asked")
     }
 
-    @Test("What was done before it was forbidden is answered as it was")
+    @Test("A command that was done before it was forbidden gets its original reply")
     func repeated() {
         var world = World(3)
         let leader = world.elect()
@@ -129,7 +129,7 @@ struct ForeseenRefusalTests {
         #expect(world.reply(leader, again) == world.reply(leader, first))
     }
 
-    @Test("So many bytes wait to be refused, and no more")
+    @Test("The bytes of commands that wait to be refused are limited")
     func bytes() {
         var (world, leader) = world()
         world.isolate(leader)

@@ -84,7 +84,7 @@ struct LongReadTests {
         #expect(world.reply(leader, missing) == .noMatch)
     }
 
-    @Test("Who has gone is not answered, and the next question begins")
+    @Test("A client that has left gets no answer, and the next query begins")
     func forgotten() {
         var (world, leader) = world()
         let gone = world.query(leader, all, .local)

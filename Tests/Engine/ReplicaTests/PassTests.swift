@@ -5,7 +5,7 @@ import TupleSpace
 
 @testable import Replica
 
-@Suite("What one pass does")
+@Suite("One pass of a replica")
 struct PassTests {
     @Test("A server that has much to catch up with applies a bounded amount in one pass, and all of it in the end")
     func boundedApply() {
@@ -34,7 +34,7 @@ struct PassTests {
         #expect(most < 10, "200 bytes are a few entries, and not all \(all) of them")
     }
 
-    @Test("Of forwarded commands that are cut short, miscounted or too long, the leader takes none")
+    @Test("The leader accepts no forwarded commands that are truncated, miscounted or too long")
     func damagedForwarding() {
         var world = World(3)
         let leader = world.elect()

@@ -46,7 +46,7 @@ struct PeerMessageTests {
         bytes.withUnsafeBytes { try? PeerMessage(decoding: $0) }
     }
 
-    @Test("What is written is read", arguments: messages)
+    @Test("Encoded messages can be decoded", arguments: messages)
     func roundTrip(_ message: PeerMessage) {
         #expect(Self.decoded(Self.encoded(message)) == message)
     }
@@ -58,7 +58,7 @@ struct PeerMessageTests {
         #expect(Self.decoded([6] + Self.encoded(piece).dropFirst(5)) == piece)
     }
 
-    @Test("What is cut short or too long is refused", arguments: messages)
+    @Test("Truncated or overlong messages are refused", arguments: messages)
     func cut(_ message: PeerMessage) {
         let whole = Self.encoded(message)
         for count in 0..<whole.count { #expect(Self.decoded(Array(whole[..<count])) == nil) }

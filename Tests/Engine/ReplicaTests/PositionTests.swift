@@ -8,7 +8,7 @@ import TupleSpace
 struct PositionTests {
     private func milliseconds(_ count: UInt64) -> MonotonicTime { MonotonicTime.zero.advanced(byMilliseconds: count) }
 
-    @Test("What the leader confirms in a round that began later tells which are of another history")
+    @Test("A later round that the leader confirms identifies the positions of another history")
     func judged() {
         var positions = UnreachedPositions()
         let tokens = (0..<4).map { RequestToken(UInt64($0)) }

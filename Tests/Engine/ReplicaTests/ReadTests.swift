@@ -69,7 +69,7 @@ struct ReadTests {
         #expect(world.failure(leader, read) == .noLeader)
     }
 
-    @Test("A read that its leader never confirms fails when its patience ends, though the leader is heard")
+    @Test("A read that its leader never confirms fails when its timeout ends, though the leader is heard")
     func oneWay() {
         var world = World(3)
         world.elect()
@@ -175,7 +175,7 @@ struct ReadTests {
         #expect(world.failure(2, refused) == .malformed)
     }
 
-    @Test("What one pass answers is bounded: the rest comes in the next ones, in order, and not to those who have gone")
+    @Test("One pass answers a bounded number of reads; the rest follow in order, except for clients that have left")
     func deferred() {
         var world = World(1) { $0.replyBytesPerPass = 3_000 }
         world.elect()
@@ -211,7 +211,7 @@ struct ReadTests {
         #expect(readers.allSatisfy { world.found(0, $0) == 5 })
     }
 
-    @Test("While a write is under way, large answers come one at a time, so that it does not wait for all of them")
+    @Test("While a write is in flight, large answers come one at a time, so that it does not wait for all of them")
     func largeAnswersRest() {
         var world = World(1)
         world.elect()

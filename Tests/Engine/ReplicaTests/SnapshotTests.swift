@@ -137,7 +137,7 @@ struct SnapshotTests {
         #expect(world.servers[away].replica.machine.digest == world.servers[leader].replica.machine.digest)
     }
 
-    @Test("A receiver that restarts in the middle begins anew (scenario 22)")
+    @Test("A receiver that restarts in the middle starts over (scenario 22)")
     func restartsInTheMiddle() {
         var (world, leader, away) = behind { $0.snapshotTimeoutMilliseconds = 1_000 }
         world.restart(away)
@@ -181,7 +181,7 @@ struct SnapshotTests {
         #expect(offsets.seen.filter { $0 < 1_200 }.count <= 2 && offsets.seen.contains { $0 >= 1_200 })
     }
 
-    @Test("A newer snapshot at the sender does not begin a broken stream anew")
+    @Test("A newer snapshot at the sender does not restart a broken stream")
     func newerSnapshot() {
         var (world, leader, away) = behind {
             $0.snapshotTimeoutMilliseconds = 1_000

@@ -79,7 +79,7 @@ struct TransferTests {
         #expect(world.servers[leader].replica.counters.transfersFailed == 1)
     }
 
-    @Test("No command fails that comes during a transfer, at the old leader or elsewhere, and each is done once")
+    @Test("No command fails during a transfer, at the old leader or another server, and each is done once")
     func commandsWait() {
         var (world, leader) = settled(3)
         world.open(leader, timeout: 60_000)

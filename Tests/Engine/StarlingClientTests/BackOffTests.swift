@@ -31,7 +31,7 @@ struct BackOffTests {
         await client.close()
     }
 
-    @Test("has one cancellation of a take under way at a time")
+    @Test("has one cancellation of a take in flight at a time")
     func cancellation() async throws {
         let cluster = try TestCluster()
         defer { cluster.stop() }

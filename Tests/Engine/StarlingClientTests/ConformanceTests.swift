@@ -25,7 +25,7 @@ struct ConformanceTests {
         await client.close()
     }
 
-    @Test("also when replies are lost and doubled and take their time", arguments: TupleStoreConformance.checks)
+    @Test("The store conforms even if replies are lost, duplicated and delayed", arguments: TupleStoreConformance.checks)
     func conformsUnderFaults(check: TupleStoreConformance.Check) async throws {
         let cluster = try TestCluster(servers: 2)
         defer { cluster.stop() }

@@ -128,7 +128,7 @@ struct ExactlyOnceTests {
         await client.close()
     }
 
-    @Test("goes elsewhere when a server finds no leader", arguments: [Failure.Code.noLeader, .outcomeUnknown])
+    @Test("moves to another server when one finds no leader", arguments: [Failure.Code.noLeader, .outcomeUnknown])
     func noLeader(_ code: Failure.Code) async throws {
         let cluster = try TestCluster(servers: 2)
         defer { cluster.stop() }

@@ -113,7 +113,7 @@ struct PythonClientTests {
         #expect(result.status == 0, "\(result.output)")
     }
 
-    @Test("keeps its session while it waits for a job, also when its server begins anew", .enabled(if: isAvailable))
+    @Test("keeps its session while it waits for a job, even if its server restarts", .enabled(if: isAvailable))
     func waits() async throws {
         let cluster = try TestCluster(servers: 2)
         defer { cluster.stop() }

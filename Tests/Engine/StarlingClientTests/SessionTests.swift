@@ -66,7 +66,7 @@ struct SessionTests {
         await client.close()
     }
 
-    @Test("what a session holds returns when it ends, and when its client closes")
+    @Test("A session's held tuples return when it ends, and when its client closes")
     func ending() async throws {
         let cluster = try TestCluster()
         defer { cluster.stop() }
@@ -161,7 +161,7 @@ struct SessionTests {
         #expect(cluster.machine.tupleCount == 1 && cluster.machine.sessionCount == 0)
     }
 
-    @Test("what a session leaves is written when it expires, and not when it ends")
+    @Test("A session's failure tuples are written when it expires, and not when it ends")
     func failureTuples() async throws {
         let cluster = try TestCluster()
         defer { cluster.stop() }
@@ -218,7 +218,7 @@ struct SessionTests {
         await client.close()
     }
 
-    @Test("what many tasks ask at once travels in few frames")
+    @Test("Concurrent requests of many tasks travel in few frames")
     func coalescing() async throws {
         let cluster = try TestCluster()
         defer { cluster.stop() }
@@ -268,7 +268,7 @@ struct SessionTests {
         #expect(failure?.code == .noLeader)
     }
 
-    @Test("with the server's key the connection is encrypted, and with a wrong one there is none")
+    @Test("The connection is encrypted with the server's key, and fails with a wrong key")
     func curve() async throws {
         let keys = try CurveKeyPair.generate()
         let cluster = try TestCluster(servers: 2, keys: keys)

@@ -67,7 +67,7 @@ struct TupleJSONTests {
     }
 
     @Test(
-        "what is wrong is named with its place",
+        "Errors are reported with their position",
         arguments: [
             ("7", "tuple: a tuple must be an array, not an integer"),
             ("[]", "tuple: a tuple has 1 to 64 fields, not 0"),

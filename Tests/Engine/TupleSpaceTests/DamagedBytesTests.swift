@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Damaged bytes")
 struct DamagedBytesTests {
-    @Test("of a batch's frame leave everything but the index and the digest")
+    @Test("Damage to a batch's frame changes only the index and the digest")
     func malformedBatch() {
         var harness = Harness(sessions: 1)
         let before = harness.machine

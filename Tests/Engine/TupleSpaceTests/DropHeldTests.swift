@@ -2,7 +2,7 @@ import Testing
 
 @testable import TupleSpace
 
-@Suite("Tuples that are held when a space begins anew")
+@Suite("Tuples that are held when a space is reset")
 struct DropHeldTests {
     private static let all = TupleID(.max)
 

@@ -64,7 +64,7 @@ struct FailureTupleTests {
         #expect(test.harness.events().map(\.tuple.tuple) == [Tuple(1)])
     }
 
-    @Test("of a session are so many, of so many bytes, at most")
+    @Test("A session's failure tuples are limited in number and bytes")
     func sessionLimits() {
         var test = TestMachine()
         func leave(_ tuples: [Tuple]) -> (reply: Reply?, validated: Failure?) {
@@ -88,7 +88,7 @@ struct FailureTupleTests {
         #expect(test.machine.lastWills.byteCount == 2 * half, "what was said before stands")
     }
 
-    @Test("of all sessions have so many bytes at most; there is room again when a session ends or says less")
+    @Test("The bytes of all sessions' failure tuples are limited, and are freed when a session ends or sets fewer")
     func limit() throws {
         var test = TestMachine()
         let one = FailureTuple(Tuple(1), to: "s")

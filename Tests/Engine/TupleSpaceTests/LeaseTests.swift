@@ -18,7 +18,7 @@ struct LeaseTests {
         harness.machine.answer(.count(space: "s", template: Template([.any])))
     }
 
-    @Test("Renewing counts from now, ends, or takes the lease away; elsewhere it finds nothing")
+    @Test("Renewing counts from now, ends, or removes the lease; in another space it finds nothing")
     func renewing() {
         var harness = Harness(sessions: 1)
         let id = write(&harness, 1, .int(1), lease: 500)

@@ -29,7 +29,7 @@ struct MemoryTests {
         return report.users
     }
 
-    @Test("Who writes without end gets half of the memory, others find room, and operators in any case")
+    @Test("A user who keeps writing gets half of the memory; others still find room, and operators always do")
     func shares() {
         var test = test()
         let (greedy, failure) = fill(&test, as: "mallory")
@@ -52,7 +52,7 @@ struct MemoryTests {
         #expect(fill(&old, as: "").count == 1_000)
     }
 
-    @Test("Where nothing more may be written, everything can be taken, moved and made smaller")
+    @Test("When memory is full, tuples can still be taken, moved and made smaller")
     func deletion() {
         var test = test()
         _ = fill(&test, as: "mallory")
@@ -73,7 +73,7 @@ struct MemoryTests {
         #expect(fill(&test, as: "ann").count > 0)
     }
 
-    @Test("What a server writes for somebody counts as theirs, and what somebody replaces as theirs from then on")
+    @Test("A tuple counts for the user for whom a server wrote it, or for the user who last replaced it")
     func owners() {
         var test = test()
         test.setPolicy(Policy(write: Rule([[.fieldIsCaller(1), .user(Credential.serverName)]])), of: "own")

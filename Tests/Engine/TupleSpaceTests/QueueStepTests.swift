@@ -84,7 +84,7 @@ struct QueueStepTests {
         }
     }
 
-    @Test("adds to a number, unless it is none or would be too large")
+    @Test("adds to a number, unless the field is not a number or the sum would be too large")
     func adds() {
         var harness = Harness(sessions: 1)
         let template = Transaction.TemplateExpression([.bind(0, nil)])

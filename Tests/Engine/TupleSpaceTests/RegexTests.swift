@@ -23,7 +23,7 @@ struct RegexTests {
     }
 
     @Test(
-        "of another dialect are refused, with the place",
+        "Expressions of another dialect are refused, with the position",
         arguments: [
             ("(", "at character 2: a ) is missing"), (")", "at character 1: a ) that closes nothing"),
             ("a(b", "at character 4: a ) is missing"), ("*a", "* has nothing before it"), ("a**", "two repetitions"),
@@ -63,7 +63,7 @@ struct RegexTests {
         #expect(finds("^([^a]{197}){5}$", String(repeating: "é", count: 985)))
     }
 
-    @Test("mean what they mean elsewhere")
+    @Test("Expressions have their usual meaning")
     func oracle() throws {
         var random = SplitMix(seed: 11)
         var both = (0, 0)
@@ -100,7 +100,7 @@ struct RegexTests {
         }
     }
 
-    @Test("take time linear in the text, also those that explode elsewhere")
+    @Test("Matching takes linear time, even for expressions that are exponential in other engines")
     func explosive() {
         let text = String(repeating: "a", count: 1 << 20)
         let began = ContinuousClock.now

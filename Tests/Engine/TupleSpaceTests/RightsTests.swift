@@ -20,7 +20,7 @@ struct RightsTests {
         ]
     }
 
-    @Test("What somebody does by a token costs the same, however many sessions there are")
+    @Test("A command with a token costs the same, however many sessions there are")
     func costByToken() {
         func test(sessions: Int) -> (TestMachine, ann: String) {
             var test = TestMachine()
@@ -42,7 +42,7 @@ struct RightsTests {
     }
 
     @Test(
-        "Who waits with a token that was taken back is told when a tuple comes, which goes to the next",
+        "A waiter whose token was revoked is refused when a tuple arrives, and the tuple goes to the next waiter",
         arguments: 0..<4)
     func tokenRemoved(kind: Int) {
         var test = TestMachine()
@@ -58,7 +58,7 @@ struct RightsTests {
     }
 
     @Test(
-        "What somebody may not read is not there for them, and what they may not do with what they may read is refused")
+        "Tuples that a user may not read are invisible to them, and forbidden actions on readable ones are refused")
     func byID() {
         var test = TestMachine()
         let ann = test.know("ann")

@@ -101,7 +101,7 @@ struct RightsValidationTests {
             "a policy has at most \(limit) bytes, and not \(limit + 1)")
     }
 
-    @Test("Who may administer does not depend on a tuple's fields")
+    @Test("The right to administer does not depend on a tuple's fields")
     func administer() {
         for condition in [.fieldIsCaller(0), Self.exists(.field(0))] as [Condition] {
             expectRefused(

@@ -73,7 +73,7 @@ struct SessionTests {
         #expect(code(harness.reply(1, .max, .write(1))) == .alreadyAcknowledged)
     }
 
-    @Test("of a client cannot end others")
+    @Test("A client's session cannot end other sessions")
     func expireByClient() {
         var harness = Harness(sessions: 1, 2)
         #expect(code(harness.reply(1, 1, .expireSessions([SessionID(2)]))) == .notAllowed)

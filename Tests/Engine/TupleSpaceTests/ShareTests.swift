@@ -19,7 +19,7 @@ struct ShareTests {
         return test.harness.commit().count { $0.reply == .done }
     }
 
-    @Test("Who takes all sessions that they can get leaves as many for others, and the servers find some in any case")
+    @Test("A user who opens as many sessions as possible leaves as many for others, and the servers can always open some")
     func sessions() throws {
         var test = test()
         let before = test.machine.sessionCount
@@ -81,7 +81,7 @@ struct ShareTests {
         #expect(encoded(restored) == encoded(test.machine))
     }
 
-    @Test("Who fills spaces gets half of them, and accounts can still be set up")
+    @Test("A user who fills spaces gets half of them, and accounts can still be set up")
     func fullSpaces() {
         var test = test()
         var got = 0
@@ -98,7 +98,7 @@ struct ShareTests {
         for number in 0..<12 { open.setPolicy(Policy(), of: "policy \(number)") }
     }
 
-    @Test("Who has made spaces without tuples fills no more of them than new ones")
+    @Test("A user who has created empty spaces can fill no more of them than of new ones")
     func filledLater() {
         var test = test()
         var got = 0
@@ -108,7 +108,7 @@ struct ShareTests {
         #expect(fill(10, "d7 79", as: "ann", &test) == 10, "what nobody has filled anybody may")
     }
 
-    @Test("Who takes failure tuples back needs no room")
+    @Test("Removing failure tuples needs no room")
     func takenBack() {
         var test = test()
         test.harness.open(9, caller: "ann")

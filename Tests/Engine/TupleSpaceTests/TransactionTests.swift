@@ -120,7 +120,7 @@ struct TransactionTests {
         #expect(harness.machine.tupleCount == Limits.spaces + 1 && harness.machine.waiterCount == 0)
     }
 
-    @Test("whose guards do not stand together in a snapshot make it refused")
+    @Test("A snapshot is refused if a transaction's guards are not adjacent in it")
     func scatteredGuards() throws {
         var harness = Harness(sessions: 1)
         let two = Transaction(

@@ -2,9 +2,9 @@ import Testing
 
 @testable import TupleSpace
 
-@Suite("Who waits for tuples")
+@Suite("The list of waiting commands")
 struct WaitingTests {
-    @Test("The longest waiting first, of one space, with how long yet; whoever got something waits no more")
+    @Test("A space's waiters are listed oldest first, with their remaining time, until they get a tuple")
     func waiting() {
         var test = TestMachine()
         let (number, word) = (Template([.type(.int)]), Template([.literal(.string("x"))]))

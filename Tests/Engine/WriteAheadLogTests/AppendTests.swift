@@ -15,7 +15,7 @@ struct AppendTests {
         #expect(!log.isRepairPending)
     }
 
-    @Test("what was appended is there after a restart, in order")
+    @Test("Appended entries are there after a restart, in order")
     func reopen() throws {
         let server = Server()
         var (log, _, _) = try server.open()

@@ -202,7 +202,7 @@ struct DiskFullTests {
     }
 
     @Test(
-        "where nothing is written in place, no reserve holds: entries are refused all the same, nothing is poisoned, and nothing lost",
+        "On a copy-on-write disk the reserve is useless, but entries are still refused, and nothing is poisoned or lost",
         arguments: 1...40 as ClosedRange<UInt64>)
     func writesElsewhere(seed: UInt64) throws {
         let server = Server(seed: seed, options: tinyOptions)
@@ -238,7 +238,7 @@ struct DiskFullTests {
         #expect(state.term > Term(1))
     }
 
-    @Test("where nothing is written in place, a server starts when there is room, says so, and changes nothing before")
+    @Test("On a copy-on-write disk a server starts when there is room, says so, and changes nothing before")
     func startsWhenThereIsRoom() throws {
         let server = Server(options: tinyOptions)
         let (log, _, _) = try server.open()

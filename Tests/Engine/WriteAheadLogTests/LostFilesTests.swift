@@ -45,7 +45,7 @@ struct LostFilesTests {
         }
     }
 
-    @Test("what fails once a segment has its name is final, also if it says that there is no space")
+    @Test("A failure after a segment has its name is final, even if it reports a full disk")
     func nameOfASegment() throws {
         let server = Server(options: tinyOptions)
         let (log, _, _) = try server.open()
@@ -124,7 +124,7 @@ struct LostFilesTests {
         }
     }
 
-    @Test("what nobody needs may be unreadable: old snapshots, prepared and reserved files")
+    @Test("Unneeded files may be unreadable: old snapshots, prepared and reserved files")
     func unreadableLeftovers() throws {
         let (server, log) = try filled()
         try server.publish(snapshot(40, term: 4))

@@ -79,7 +79,7 @@ struct ReceivingTests {
         #expect(try server.contents(place.fileName) == file)
     }
 
-    @Test("the rest of another peer's file does not make a snapshot of the two: it is begun anew")
+    @Test("Pieces from two peers are not combined into one snapshot: the transfer starts over")
     func otherPeer() throws {
         let (one, other) = (try file(node: NodeID(8)), try file(node: NodeID(9)))
         #expect(one != other && one.count == other.count)
@@ -100,7 +100,7 @@ struct ReceivingTests {
         #expect(try receiver.finish() == metadata)
     }
 
-    @Test("what was left of another cluster's or another place's file, or of noise, is not gone on with")
+    @Test("A partial file of another cluster or index, or with noise, is not continued")
     func foreign() throws {
         let file = try file(bytes: 400_000)
         let other = SnapshotPlace(index: LogIndex(41), term: metadata.term)
@@ -122,7 +122,7 @@ struct ReceivingTests {
         #expect(try server.names.filter { FileNames.isReceiving($0) } == [FileNames.receiving(place)])
     }
 
-    @Test("what was received in part of a snapshot that has been overtaken goes when snapshots are pruned")
+    @Test("A partly received snapshot that has been overtaken is removed when snapshots are pruned")
     func overtaken() throws {
         let file = try file()
         let server = Server()
@@ -139,7 +139,7 @@ struct ReceivingTests {
         #expect(try !server.names.contains { FileNames.isReceiving($0) })
     }
 
-    @Test("what an earlier process wrote and could not sync is written again before the snapshot gets its name")
+    @Test("Bytes that an earlier process wrote but could not sync are written again before the snapshot gets its name")
     func rewritten() throws {
         let file = try file()
         for seed in 1...10 as ClosedRange<UInt64> {

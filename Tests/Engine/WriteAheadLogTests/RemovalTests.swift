@@ -54,7 +54,7 @@ struct RemovalTests {
 
     private struct GaveUp: Error {}
 
-    @Test("a recovery by the operator tells of it, and then it counts no more")
+    @Test("A recovery by the operator reports the removal, and then clears it")
     func recovered() throws {
         let server = try removed(at: LogIndex(7))
         let recovery = try OfflineRecovery(testPath, files: server.files, holder: "pid 5", options: server.options)

@@ -101,7 +101,7 @@ struct WebPushTests {
         }
     }
 
-    @Test("have the same keys at all servers of a cluster, and others elsewhere")
+    @Test("All servers of a cluster have the same keys, and other clusters have different ones")
     func keys() throws {
         let secrets = [3, 3, 4].map { [UInt8](repeating: $0, count: 32) }
         let servers = try secrets.map { try #require(WebPush(clusterSecret: $0)) }

@@ -2,7 +2,7 @@ import Testing
 
 @testable import chaos_clients
 
-@Suite("What the judge of the chaos finds") struct VerdictTests {
+@Suite("The verdicts of the chaos checker") struct VerdictTests {
     private typealias Operation = History.Operation
 
     /// Times in tenths of a second.
@@ -59,7 +59,7 @@ import Testing
             ).count == 1)
     }
 
-    @Test("What nobody knows may have been done, later too, or not") func unknown() {
+    @Test("An operation with an unknown outcome may take effect, even later, or not at all") func unknown() {
         for found in [nil, 1] {
             #expect(
                 violations(

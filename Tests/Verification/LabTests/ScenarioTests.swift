@@ -44,7 +44,7 @@ struct ScenarioTests {
         (.divergence, .multicastReplicas(repairs: [.silentListeners, .oneOrder])),
     ]
 
-    @Test("With its flaw repaired a model shows the failure no more", arguments: repaired.indices)
+    @Test("A model whose flaw is repaired no longer shows the failure", arguments: repaired.indices)
     func flawIsTheCause(_ number: Int) {
         let (scenario, earlier) = Self.repaired[number]
         let story = scenario.play(earlier)
@@ -87,7 +87,7 @@ struct ScenarioTests {
 }
 
 /// The judge sees each kind of problem, and none where there is none: otherwise it would say nothing of Starling.
-@Suite("What counts as a problem")
+@Suite("The kinds of problems")
 struct ObservationTests {
     private func holdings(_ a: [String], _ b: [String], _ fingerprint: UInt64 = 1) -> Observation {
         var observation = Observation()
@@ -108,7 +108,7 @@ struct ObservationTests {
         #expect(holdings(["one"], ["one"], 2).problems.map(\.kind) == ["difference"])
     }
 
-    @Test("What was written and is neither there nor taken is lost") func lost() {
+    @Test("A written tuple that is neither present nor taken is lost") func lost() {
         var observation = holdings([], [])
         #expect(observation.problems == [.lost("one")])
         observation.taken = [(.bob, "one")]

@@ -23,7 +23,7 @@ struct DayTests {
         #expect(!Simulator.day(linkMilliseconds: 20, hours: 0.01, mutations: .commitWithoutMajority).holds)
     }
 
-    @Test("Where nothing is known of the network yet a first leader is elected within seconds", arguments: distances)
+    @Test("A first leader is elected within seconds, although the network is still unknown", arguments: distances)
     func firstLeader(_ linkMilliseconds: Double) {
         for seed in 1...20 as ClosedRange<UInt64> {
             let cluster = Simulator.quietCluster(linkMilliseconds, seed: seed)

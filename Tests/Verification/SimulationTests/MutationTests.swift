@@ -71,7 +71,7 @@ struct MutationTests {
         #expect(shrunk.description.contains("--without voteTwice"))
     }
 
-    @Test("What needs no fault shrinks to none")
+    @Test("A failure that needs no fault shrinks to none")
     func shrinksToNothing() throws {
         let mutation = try #require(KnownMutation.named("commitWithoutMajority")?.first)
         let shrunk = try #require(Simulator.shrink(seed: 1, options: mutation.huntOptions()))

@@ -15,7 +15,7 @@ struct SeedTests {
         "\(result.failures.prefix(3).map(\.description).joined(separator: "\n"))"
     }
 
-    @Test("Whatever goes wrong, every seed keeps all invariants and recovers")
+    @Test("Every seed keeps all invariants and recovers, despite its faults")
     func all() async {
         let result = await Simulator.runMany(
             seeds: 1..<36, options: Self.options(800), threads: 2)

@@ -141,20 +141,20 @@ struct FirstStartInterleavingTests {
         return search
     }
 
-    @Test("of two servers, with two crashes and a wipe: never two configurations")
+    @Test("Two servers with two crashes and a wipe never agree on two configurations")
     func two() throws {
         let search = try explore(["a", "b"], crashes: 2, wipes: 1, limit: 100_000)
         #expect(search.seen.count > 3000)
     }
 
-    @Test("of three servers, with loss, repetition and reordering: agreement, and it always comes")
+    @Test("Three servers always reach agreement despite loss, repetition and reordering")
     func three() throws {
         let search = try explore(["a", "b", "c"], crashes: 0, wipes: 0, limit: 100_000)
         #expect(search.seen.count > 1000)
         #expect(search.stuck == 0)
     }
 
-    @Test("of three servers, one of which may crash at any point: agreement, and it always comes")
+    @Test("Three servers always reach agreement, although one may crash at any point")
     func threeWithCrash() throws {
         let search = try explore(["a", "b", "c"], crashes: 1, wipes: 0, limit: 100_000)
         #expect(search.stuck == 0 && search.seen.count > 3000)

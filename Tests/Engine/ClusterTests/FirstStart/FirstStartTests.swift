@@ -116,7 +116,7 @@ struct FirstStartTests {
         #expect(world.servers.contains { $0.refusal == .sameNode("c", "b") || $0.refusal == .sameNode("b", "c") })
     }
 
-    @Test("Who does not prove its name, or is not in the plan, is not listened to")
+    @Test("A server that does not prove its name, or is not in the plan, is ignored")
     func impostors() throws {
         let plans = try makePlans(["a", "b"])
         var server = FirstStartServer(plans[0], node: 1)

@@ -3,7 +3,7 @@ import Testing
 
 @Suite("Changing typed tuples", .timeLimit(.minutes(5)))
 struct ChangingTests {
-    @Test("of many who write if there is none, one does", arguments: Place.allCases)
+    @Test("Exactly one of many concurrent writes if absent succeeds", arguments: Place.allCases)
     func ifAbsent(_ place: Place) async throws {
         try await place.withSpace { space in
             let winners = try await withThrowingTaskGroup(of: WriteResult?.self) { group in
@@ -37,7 +37,7 @@ struct ChangingTests {
         }
     }
 
-    @Test("a tuple is put in the place of another, or anew", arguments: Place.allCases)
+    @Test("Put replaces a tuple, or writes a new one", arguments: Place.allCases)
     func put(_ place: Place) async throws {
         try await place.withSpace { space in
             let first = try await space.put("theme", "light", insteadOf: "theme", .any)
@@ -46,7 +46,7 @@ struct ChangingTests {
         }
     }
 
-    @Test("of many who move a tuple, one does", arguments: Place.allCases)
+    @Test("Exactly one of many concurrent moves of a tuple succeeds", arguments: Place.allCases)
     func move(_ place: Place) async throws {
         try await place.withSpace { space in
             let done = space.store.space("done")
@@ -83,7 +83,7 @@ struct ChangingTests {
     }
 
     @Test(
-        "what is written or taken again under a key was done once; another thing is refused", arguments: Place.allCases)
+        "A write or take that is repeated with a key is done once; a different request with that key is refused", arguments: Place.allCases)
     func keys(_ place: Place) async throws {
         try await place.withSpace { space in
             let first = try await space.write("order", 17, key: "order-17")

@@ -5,7 +5,7 @@ import Testing
 struct FindingTests {
     enum Kind: String, FieldValue { case resize, crop }
 
-    @Test("what was written comes back with the types of the template", arguments: Place.allCases)
+    @Test("A written tuple is read with the types of the template", arguments: Place.allCases)
     func types(_ place: Place) async throws {
         try await place.withSpace { space in
             try await space.write(Kind.resize, 5, 2.5, true, [1, 2] as [UInt8], "img/cat", Value.list([.null]))
@@ -47,7 +47,7 @@ struct FindingTests {
         #expect(literal == 5 && int == nil)
     }
 
-    @Test("what has none of the template's types is named, and stays", arguments: Place.allCases)
+    @Test("A tuple that does not fit the template's types is reported, and stays", arguments: Place.allCases)
     func wrongTypes(_ place: Place) async throws {
         try await place.withSpace { space in
             let id = try await space.write("size", 2.5).id

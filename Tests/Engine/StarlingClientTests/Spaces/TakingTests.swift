@@ -18,7 +18,7 @@ struct TakingTests {
     }
 
     @Test(
-        "what is worked on is gone when the work is done, and back in its place when it fails",
+        "A held tuple is removed when the work succeeds, and put back when it fails",
         arguments: Place.allCases)
     func closures(_ place: Place) async throws {
         try await place.withSpace { space in
@@ -40,7 +40,7 @@ struct TakingTests {
         }
     }
 
-    @Test("what is worked on returns when the task is cancelled amid it", arguments: Place.allCases)
+    @Test("A held tuple returns when its task is cancelled", arguments: Place.allCases)
     func cancelledWork(_ place: Place) async throws {
         try await place.withSpace { space in
             try await space.write("add", 1)
