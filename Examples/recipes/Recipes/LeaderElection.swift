@@ -8,7 +8,7 @@ public struct LeaderElection: Sendable {
     private let lock: FencedLock
     private let seconds: Double
 
-    /// - seconds: the longest time without a leader after a leader's death.
+    /// - Parameter seconds: the longest time without a leader after a leader's death.
     public init(_ name: String, in store: any TupleStore, seconds: Double) {
         lock = FencedLock("leader of \(name)", in: store)
         self.seconds = seconds

@@ -15,7 +15,7 @@ public final class InputLines {
     private var number = 0
     private var follows: UInt8 = 0
 
-    /// - isReadTwice: whether `rewind` will be called.
+    /// - Parameter isReadTwice: whether `rewind` will be called.
     public init(_ path: String, _ kind: InputKind, isReadTwice: Bool = false) throws(InputError) {
         source = try InputSource(path)
         self.kind = kind

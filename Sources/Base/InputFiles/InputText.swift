@@ -6,7 +6,7 @@ public enum InputText {
         return withPlainLineEnds(decoder.decode(bytes, isLast: true))
     }
 
-    /// - name: the input's name for errors.
+    /// - Parameter name: the input's name for errors.
     /// - Throws: an error with the first place that is not UTF-8, and the encoding that the text seems to have.
     public static func text(_ bytes: [UInt8], of name: String) throws(InputError) -> String {
         do throws(NoText) { return try text(bytes) } catch { throw problem(error, name) }

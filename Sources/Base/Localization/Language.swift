@@ -12,7 +12,7 @@ package struct Language: Sendable {
     private let plural: @Sendable (Int) -> PluralForm
     private let texts: [String: Forms]
 
-    /// - separator: the sign between the thousands of a number.
+    /// - Parameter separator: the sign between the thousands of a number.
     package init(
         code: String, name: String, isRightToLeft: Bool = false, separator: String,
         plural: @escaping @Sendable (Int) -> PluralForm, texts: [String: Forms]

@@ -36,7 +36,7 @@ public final class HostTurns: Sendable {
     public func isPrompt(_ host: String) -> Bool { state.withLock { $0.prompt.contains(host) } }
 
     /// Runs `body` when it is its turn.
-    /// - body: also returns whether the host answered, or nil if it was not asked. A host that did not answer gets single requests until it does.
+    /// - Parameter body: also returns whether the host answered, or nil if it was not asked. A host that did not answer gets single requests until it does.
     /// - Returns: nil if the task was cancelled before.
     public func run<Result: Sendable>(
         _ host: String, _ body: () async -> (result: Result, hasAnswered: Bool?)

@@ -38,12 +38,12 @@ public final class OutgoingHTTP: Sendable {
     let lookup = NameLookup()
     let hosts = Mutex(RecentEntries<String, KnownHost>(limit: 1_000))
 
-    /// - agent: tells other servers who sends the requests.
+    /// - Parameter agent: tells other servers who sends the requests.
     public convenience init(reach: Reach, limits: Limits = Limits(), agent: String = "Starling") {
         self.init(reach: reach, limits: limits, agent: agent, authority: nil)
     }
 
-    /// - authority: an authority in PEM that may sign certificates, in addition to those that this machine trusts. It is only for tests.
+    /// - Parameter authority: an authority in PEM that may sign certificates, in addition to those that this machine trusts. It is only for tests.
     init(reach: Reach, limits: Limits = Limits(), agent: String = "Starling", authority: [UInt8]?) {
         (self.reach, self.limits, self.agent) = (reach, limits, agent)
         authorities = TrustedAuthorities(and: authority)

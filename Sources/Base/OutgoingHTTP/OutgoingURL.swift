@@ -33,7 +33,7 @@ public struct OutgoingURL: Hashable, Sendable, CustomStringConvertible {
     }
 
     /// Another address at the same server.
-    /// - target: begins with a slash, and is already percent-encoded.
+    /// - Parameter target: begins with a slash, and is already percent-encoded.
     public func with(target: String) -> OutgoingURL { OutgoingURL(self, target: target) }
 
     private static func parts(of authority: Substring, usualPort: Int) -> (host: String, port: Int)? {

@@ -7,7 +7,7 @@ public enum Scrypt {
         public var description: String { "scrypt cannot derive a key with this cost: too little memory is free" }
     }
 
-    /// - rounds: N, a power of 2. The derivation takes 128 · N · blockSize bytes of memory.
+    /// - Parameter rounds: N, a power of 2. The derivation takes 128 · N · blockSize bytes of memory.
     public static func key(
         from password: [UInt8], salt: [UInt8], byteCount: Int, rounds: Int, blockSize: Int, parallelism: Int
     ) throws(Failure) -> [UInt8] {

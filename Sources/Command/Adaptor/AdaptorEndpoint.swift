@@ -60,7 +60,7 @@ struct AdaptorEndpoint: Sendable {
     }
 
     /// Sends notifications and registers the user, once the port is open.
-    /// - open: a client without rights, which sees only what everybody may read.
+    /// - Parameter open: a client without rights, which sees only what everybody may read.
     private func accompany(_ client: StarlingClient, open: StarlingClient, _ port: Int) async throws {
         guard case .user(let adaptor) = kind else {
             return Terminal.line("an adaptor for \(name) at http://\(Endpoint(host: address.host, port: UInt16(port)))")

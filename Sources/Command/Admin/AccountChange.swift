@@ -39,7 +39,7 @@ struct AccountChange: ParsableArguments {
 }
 
 extension Account {
-    /// - ended: the number of sessions and tokens that the change has ended, or nil if it ends none.
+    /// - Parameter ended: the number of sessions and tokens that the change has ended, or nil if it ends none.
     func show(json: Bool, _ sentence: String, _ ended: Revocation? = nil) {
         guard json else { return Terminal.line(sentence) }
         let members: [JSON.Member] = [

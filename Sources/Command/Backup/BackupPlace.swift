@@ -22,7 +22,7 @@ protocol BackupPlace: Sendable, CustomStringConvertible {
     func header(of name: String) async throws -> [UInt8]
 
     /// Makes one backup wait for the other. Otherwise, one could delete the pictures of the other.
-    /// - onWait: called once if another backup is in progress.
+    /// - Parameter onWait: called once if another backup is in progress.
     /// - Returns: nil if the place does not support locks.
     func lockPictures(onWait: () -> Void) async throws -> PosixLock?
     /// The names of all pictures here. Some may be damaged.
@@ -91,7 +91,7 @@ extension BackupPlace {
     }
 
     /// Saves the pictures that a backup needs and that are not here yet, and replaces damaged ones.
-    /// - show: called with the number of pictures that are done.
+    /// - Parameter show: called with the number of pictures that are done.
     /// - Returns: the number of saved pictures, and those that the source does not have.
     func save(
         _ needed: Set<BlobID>, from source: PictureSource, show: (Int) -> Void = { _ in }

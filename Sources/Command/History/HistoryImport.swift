@@ -46,7 +46,7 @@ struct HistoryImport {
     private var chunkBytes = 0
     private var summary = Summary()
 
-    /// - progress: called with the number of copies that have been processed.
+    /// - Parameter progress: called with the number of copies that have been processed.
     static func run(
         _ manifest: Manifest, to store: any TupleStore, progress: @escaping (Int) -> Void = { _ in }
     ) async throws -> Summary {

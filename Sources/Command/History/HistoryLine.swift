@@ -76,7 +76,7 @@ enum Suspicion {
     case parts([ArraySlice<UInt8>])
     case anything
 
-    /// - text: the line, with U+FFFD in place of invalid UTF-8.
+    /// - Parameter text: the line, with U+FFFD in place of invalid UTF-8.
     init(ofLine text: String, isCut: Bool) {
         // A truncated line is no JSON, and parsing millions of bytes would only take time.
         guard !isCut, let json = try? JSONText.parse(text) else {
@@ -104,7 +104,7 @@ enum Suspicion {
         return !zip(rest, rest.dropFirst()).contains { $0 == UInt8(ascii: "{") && $1 == UInt8(ascii: "\"") }
     }
 
-    /// - tuple: the tuple as JSON text.
+    /// - Parameter tuple: the tuple as JSON text.
     func concerns(_ tuple: [UInt8]) -> Bool {
         guard case .parts(let parts) = self else { if case .anything = self { return true } else { return false } }
         guard let first = parts.first, let last = parts.last, tuple.starts(with: first) else { return false }

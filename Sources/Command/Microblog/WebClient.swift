@@ -18,7 +18,7 @@ struct WebClient: Sendable {
     }
 
     /// Finds the page: the one in the settings, or that of a server that the cluster reaches.
-    /// - token: the token to send.
+    /// - Parameter token: the token to send.
     static func find(_ connection: ConnectionOptions, _ web: String?, token: String) async throws -> WebClient {
         if let address = try connection.settings([.web: web])[.web] { return try WebClient(address, token: token) }
         return try WebClient(try await address(connection), token: token)

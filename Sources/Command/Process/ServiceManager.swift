@@ -68,7 +68,7 @@ struct ServiceManager: Sendable {
     }
 
     /// Repeats the sign of life until the task is cancelled. Uses a thread of its own, so that other work in this process cannot delay it.
-    /// - isWell: may take some seconds.
+    /// - Parameter isWell: may take some seconds.
     func keepTelling(byThread isWell: @escaping @Sendable () -> Bool) async {
         guard let watchdog else { return }
         let end = DispatchSemaphore(value: 0)

@@ -9,7 +9,7 @@ final class StopSignals: Sendable {
     // Safe: the sources are only kept alive, and nothing uses them after the initialiser.
     nonisolated(unsafe) private let sources: [any DispatchSourceSignal]
 
-    /// - hangsUp: whether to handle SIGHUP. Otherwise the caller handles it.
+    /// - Parameter hangsUp: whether to handle SIGHUP. Otherwise the caller handles it.
     init(hangsUp: Bool = true) {
         let (stream, continuation) = AsyncStream<Int32>.makeStream(bufferingPolicy: .bufferingNewest(1))
         let count = Counter()

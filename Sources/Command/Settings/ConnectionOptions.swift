@@ -67,7 +67,7 @@ struct ClusterAddress {
         case nobody
     }
 
-    /// - place: the setting that lists the servers.
+    /// - Parameter place: the setting that lists the servers.
     init(_ settings: Settings, place: Setting = .servers, as role: Role = .user) throws(CLIError) {
         timeout = try settings.milliseconds(.requestTimeout)
         let isEncrypted = try settings.flag(.curve)

@@ -198,7 +198,7 @@ struct UserDirectories {
     }
 
     /// The path without symbolic links. Unlike Foundation's methods, this also follows links to something that is missing, such as an unmounted disk.
-    /// - links: how many such links it follows at most, as they could lead in a circle.
+    /// - Parameter links: how many such links it follows at most, as they could lead in a circle.
     static func real(_ path: String, links: Int = 8) -> String {
         if let found = realpath(path, nil) {
             defer { free(found) }

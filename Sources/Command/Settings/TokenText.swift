@@ -2,7 +2,7 @@ import ClientProtocol
 
 /// Checks the text of a token. The file or variable must contain nothing else.
 enum TokenText {
-    /// - text: the text without white space around it.
+    /// - Parameter text: the text without white space around it.
     /// - Returns: why the text is no token, and what to do. Nil if it is one.
     static func problem(_ text: String) -> String? {
         if text.isEmpty { return "there is no token in it; `starling admin token create` prints one" }

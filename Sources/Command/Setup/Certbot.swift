@@ -50,7 +50,7 @@ enum Certbot {
     #endif
 
     /// Whether a renewed certificate is for the public name of a server of this machine. After a move, certbot also renews the former one.
-    /// - domains: the certificate's names, separated by spaces.
+    /// - Parameter domains: the certificate's names, separated by spaces.
     static func isWanted(_ domains: String, in places: SetupPlan.Places) -> Bool {
         let files = (try? FileManager.default.contentsOfDirectory(atPath: places.settings)) ?? []
         let names = files.filter { $0.hasSuffix(".yaml") }.compactMap { file in

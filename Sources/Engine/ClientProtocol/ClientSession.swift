@@ -61,7 +61,7 @@ package struct ClientSession: Sendable {
         /// The command is over, and the tuple that it found is held under its number.
         case held
         /// The attempt had no effect, or its outcome is unknown. Send the command again with the same number, or give it up.
-        /// - mayBeDone: whether this or an earlier attempt may have been done.
+        /// - Parameter mayBeDone: whether this or an earlier attempt may have been done.
         case again(mayBeDone: Bool)
         /// The reply says nothing about an earlier attempt, and another reply would not, either. Give the command up.
         case unknown
@@ -83,14 +83,14 @@ package struct ClientSession: Sendable {
     package func isAcknowledged(_ sequence: UInt64) -> Bool { numbers.isAcknowledged(sequence) }
 
     /// Gives a command its number, and the acknowledgements that it carries.
-    /// - isLast: whether the command ends the session. Held tuples whose acknowledgements have not arrived by then return to their places.
-    /// - telling: an acknowledged number that this command must carry.
+    /// - Parameter isLast: whether the command ends the session. Held tuples whose acknowledgements have not arrived by then return to their places.
+    /// - Parameter acknowledged: an acknowledged number that this command must carry.
     package mutating func begin(isLast: Bool = false, telling acknowledged: UInt64? = nil) -> CommandHeader {
         numbers.begin(isLast: isLast, telling: acknowledged)
     }
 
     /// Processes the reply to a command.
-    /// - mayBeDone: whether an earlier attempt had no answer, or one that did not tell its outcome.
+    /// - Parameter mayBeDone: whether an earlier attempt had no answer, or one that did not tell its outcome.
     package mutating func replied(
         _ reply: ReplyKind, to sequence: UInt64, for purpose: Purpose, mayBeDone: Bool
     ) -> Next {

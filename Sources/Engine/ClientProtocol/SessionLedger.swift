@@ -44,9 +44,9 @@ package struct SessionLedger: Sendable {
     }
 
     /// Returns the header for the next number. Check `isFull` first, because the server refuses numbers beyond its window.
-    /// - isLast: whether this is the last command of the session. It then carries all acknowledgements that may not have arrived. Servers accept only
+    /// - Parameter isLast: whether this is the last command of the session. It then carries all acknowledgements that may not have arrived. Servers accept only
     ///   a limited number of them, so those that no command has carried come first.
-    /// - telling: an acknowledged number that this command must carry, even if an earlier one carries it, too.
+    /// - Parameter acknowledged: an acknowledged number that this command must carry, even if an earlier one carries it, too.
     package mutating func begin(isLast: Bool = false, telling acknowledged: UInt64? = nil) -> CommandHeader {
         let sequence = nextSequence
         nextSequence += 1

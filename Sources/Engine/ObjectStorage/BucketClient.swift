@@ -47,7 +47,7 @@ struct BucketClient: Sendable {
     /// Seconds since 1970.
     let now: @Sendable () -> Int
 
-    /// - pauses: the pauses before a request is repeated. Shorter ones are for tests.
+    /// - Parameter pauses: the pauses before a request is repeated. Shorter ones are for tests.
     init(
         _ bucket: Bucket, pauses: [Duration] = [.milliseconds(300), .seconds(1), .seconds(3)],
         timeouts: Timeouts = .ofPeople, now: @escaping @Sendable () -> Int = { time(nil) }
@@ -73,7 +73,7 @@ struct BucketClient: Sendable {
         try await put(id.description, content, hash: id.bytes)
     }
 
-    /// - hash: the SHA-256 of the content. The service compares it with what arrives.
+    /// - Parameter hash: the SHA-256 of the content. The service compares it with what arrives.
     @discardableResult
     func put(_ name: String, _ content: [UInt8], hash: [UInt8]) async throws(BlobFailure) -> String? {
         let request = OutgoingRequest(
@@ -83,7 +83,7 @@ struct BucketClient: Sendable {
     }
 
     /// Nil if the bucket has no such object.
-    /// - count: the number of bytes to read from the beginning; nil for all. Some services send all of them even so.
+    /// - Parameter count: the number of bytes to read from the beginning; nil for all. Some services send all of them even so.
     func get(_ name: String, upTo count: Int? = nil) async throws(BlobFailure) -> Object? {
         let range = count.map { [("Range", "bytes=0-\($0 - 1)")] } ?? []
         return try await send(OutgoingRequest("GET", bucket.address(of: name), headers: range)).map {

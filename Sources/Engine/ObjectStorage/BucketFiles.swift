@@ -7,18 +7,18 @@ public struct BucketFiles: Sendable {
     private let client: BucketClient
     public let bucket: Bucket
 
-    /// - now: seconds since 1970.
+    /// - Parameter now: seconds since 1970.
     public init(_ bucket: Bucket, now: @escaping @Sendable () -> Int = { time(nil) }) {
         (self.bucket, client) = (bucket, BucketClient(bucket, timeouts: .inBackground, now: now))
     }
 
-    /// - name: letters, digits, hyphens and full stops.
+    /// - Parameter name: letters, digits, hyphens and full stops.
     public func put(_ name: String, _ content: [UInt8]) async throws(BlobFailure) {
         try await client.put(name, content, hash: SHA256.hash(content))
     }
 
     /// Nil if there is no such file.
-    /// - count: the number of bytes to read from the beginning; nil for all.
+    /// - Parameter count: the number of bytes to read from the beginning; nil for all.
     public func get(_ name: String, upTo count: Int? = nil) async throws(BlobFailure) -> [UInt8]? {
         guard let content = try await client.get(name, upTo: count)?.content else { return nil }
         return count.map { Array(content.prefix($0)) } ?? content

@@ -17,7 +17,7 @@ struct BucketRefusal {
     /// Services refuse signatures that are older than this.
     private static let clockSeconds = 15 * 60
 
-    /// - now: the time of the request, in seconds since 1970.
+    /// - Parameter now: the time of the request, in seconds since 1970.
     init(_ reply: OutgoingReply, of bucket: Bucket, now: Int) {
         (self.reply, self.bucket, self.now) = (reply, bucket, now)
         let text = String(decoding: reply.body.prefix(4_096), as: UTF8.self)

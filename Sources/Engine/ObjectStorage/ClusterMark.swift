@@ -12,7 +12,7 @@ struct ClusterMark: Sendable {
     /// The SHA-256 of the content.
     var hash: [UInt8] { SHA256.hash(content) }
 
-    /// - cluster: the cluster's id.
+    /// - Parameter cluster: the cluster's id.
     init(of cluster: String) {
         name = Self.prefix + cluster
         content = Array("The Starling cluster \(cluster) stores pictures in this folder.\n".utf8)

@@ -12,7 +12,7 @@ extension ObjectStorage {
     private static let markPause = Duration.seconds(1_200)
 
     /// Looks after the bucket until the task is cancelled.
-    /// - log: receives problems, and when they are solved.
+    /// - Parameter log: receives problems, and when they are solved.
     public func run(log: @escaping @Sendable (String) -> Void) async {
         self.log.withLock { $0 = log }
         var (idle, isChecked): (Set<BlobID>, Bool) = ([], false)
@@ -93,7 +93,7 @@ extension ObjectStorage {
 
     // MARK: - Tidying
 
-    /// - idleBefore: the blobs that had no references the last time. Others are not deleted.
+    /// - Parameter idleBefore: the blobs that had no references the last time. Others are not deleted.
     /// - Returns: the blobs that have no references now.
     func tidy(idleBefore: Set<BlobID>, now: Int) async throws(BlobFailure) -> Set<BlobID> {
         // Read the references before the list, because a blob that is referred to later may be missing in the list.

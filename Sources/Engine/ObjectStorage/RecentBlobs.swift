@@ -43,7 +43,7 @@ final class RecentBlobs: Sendable {
         self.init(in: directory, limits: limits) { (try? PosixFileSystem().freeBytes(at: directory)) ?? 0 }
     }
 
-    /// - freeBytes: returns the free bytes of the disk.
+    /// - Parameter freeBytes: returns the free bytes of the disk.
     init(in directory: String, limits: Limits, freeBytes: @escaping @Sendable () -> UInt64) {
         (self.directory, self.limits, self.freeBytes) = (directory, limits, freeBytes)
     }
@@ -74,7 +74,7 @@ final class RecentBlobs: Sendable {
     }
 
     /// Stores a blob, and removes others to make room. If the disk still has no room, the blob stays in memory as long as somebody reads it.
-    /// - version: the version of the object in the bucket; nil if the blob came from another server.
+    /// - Parameter version: the version of the object in the bucket; nil if the blob came from another server.
     func keep(_ id: BlobID, _ content: [UInt8], version: String? = nil) -> any OpenBlob {
         if let known = self[id] {
             note(version, of: id)

@@ -8,7 +8,7 @@ struct RequestSignature {
     /// The time of the signature, such as `20261221T040000Z`.
     let time: String
 
-    /// - now: seconds since 1970.
+    /// - Parameter now: seconds since 1970.
     init(_ bucket: Bucket, now: Int) {
         self.bucket = bucket
         time = Self.text(now, "%Y%m%dT%H%M%SZ")
@@ -23,7 +23,7 @@ struct RequestSignature {
         return String(decoding: text.prefix(count).map { UInt8(bitPattern: $0) }, as: UTF8.self)
     }
 
-    /// - hash: the SHA-256 of the body.
+    /// - Parameter hash: the SHA-256 of the body.
     func signed(_ request: OutgoingRequest, hash: [UInt8]) -> OutgoingRequest {
         let halves = request.url.target.split(separator: "?", maxSplits: 1, omittingEmptySubsequences: false)
         let body = Self.digits(hash)

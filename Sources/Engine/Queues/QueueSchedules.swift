@@ -84,7 +84,7 @@ package struct QueueSchedules: Sendable {
     }
 
     /// The steps by which a worker ends a tick that it holds.
-    /// - now: the cluster's time, in ms since 1970.
+    /// - Parameter now: the cluster's time, in ms since 1970.
     /// - Returns: nil if the schedule was removed or replaced.
     package func steps(ofTick id: Int64, due: Int64, now: UInt64) async throws(Failure) -> [Transaction.Step]? {
         guard let schedule = try await all().first(where: { $0.id.rawValue == UInt64(clamping: id) })?.schedule,

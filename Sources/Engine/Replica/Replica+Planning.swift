@@ -14,7 +14,7 @@ extension Replica {
     static let reviewMilliseconds: UInt64 = 50
 
     /// Call this after each pass, before the thread sleeps.
-    /// - time: the present time. Promises to the leader count from now on, because its messages have arrived by now.
+    /// - Parameter time: the present time. Promises to the leader count from now on, because its messages have arrived by now.
     /// - Returns: the milliseconds after which the next pass should come if nothing happens before.
     public mutating func planPass(at time: MonotonicTime) -> Int {
         raft.learnTime(time)

@@ -160,7 +160,7 @@ public struct Replica: Sendable {
     // MARK: - Inputs
 
     /// Advances the time. Call this at the beginning of each pass. `planPass` says when the next one must come.
-    /// - wallMilliseconds: the milliseconds since 1970, by this server's own clock.
+    /// - Parameter wallMilliseconds: the milliseconds since 1970, by this server's own clock.
     public mutating func advance(to now: MonotonicTime, wallMilliseconds: UInt64) {
         let electionIsDue = raft.nextElection.map { $0 <= now } ?? false
         let hasStoodStill = standstill.pass(at: now, behind: self.now, isDecisive: electionIsDue)

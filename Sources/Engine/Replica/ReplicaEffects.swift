@@ -124,7 +124,7 @@ public struct ReplicaEffects: Sendable {
         replies.append(ReplyRange(token: token, range: start..<replyBytes.count))
     }
 
-    /// - position: the position of the state that the reply was read from; nil for the present one.
+    /// - Parameter position: the position of the state that the reply was read from; nil for the present one.
     mutating func reply(
         encoded reply: UnsafeRawBufferPointer, to token: RequestToken, at position: Position? = nil
     ) {
@@ -133,7 +133,7 @@ public struct ReplicaEffects: Sendable {
         replies.append(ReplyRange(token: token, range: start..<replyBytes.count, position: position))
     }
 
-    /// - haste: nil to choose the priority by the message's length.
+    /// - Parameter haste: nil to choose the priority by the message's length.
     mutating func send(_ message: PeerMessage, to peer: NodeID, haste: Haste? = nil) {
         var writer = ByteWriter()
         message.encode(into: &writer)
@@ -173,7 +173,7 @@ public enum Notice: Sendable, Equatable {
     /// This server is no longer a member. The index is that of its removal; nil if this server does not have it.
     case removed(at: LogIndex?)
     /// A member's wall clock differs from the cluster's time.
-    /// - isCertain: whether a majority of the clocks agrees. Otherwise it is unknown which of two clocks is right.
+    /// - Parameter isCertain: whether a majority of the clocks agrees. Otherwise it is unknown which of two clocks is right.
     case clockIsWrong(NodeID, aheadMilliseconds: Int64, isCertain: Bool)
     case clockIsRight(NodeID)
     /// This server's wall clock was set, or its machine was suspended.

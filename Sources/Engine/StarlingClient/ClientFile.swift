@@ -108,7 +108,7 @@ public struct ClientFile: Equatable, Sendable {
         }
     }
 
-    /// - error: the decoder's error.
+    /// - Parameter error: the decoder's error.
     private static func problem(in json: [UInt8], _ error: any Error) -> String {
         guard let kind = try? JSONDecoder().decode(Kind.self, from: Data(json)) else {
             let text = String(decoding: json, as: UTF8.self).filter { !$0.isWhitespace }

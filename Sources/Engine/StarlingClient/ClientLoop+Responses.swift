@@ -127,7 +127,7 @@ extension ClientLoop {
         }
     }
 
-    /// - state: nil if the session was dropped earlier.
+    /// - Parameter state: nil if the session was dropped earlier.
     private func expired(_ id: UInt64, _ entry: PendingRequest, _ state: SessionState?) {
         if let state { drop(state, .sessionOver) }
         if case .command(nil, _) = entry.request.body, !entry.mayBeDone, closeAt == nil {

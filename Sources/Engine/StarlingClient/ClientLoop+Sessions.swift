@@ -110,7 +110,7 @@ extension ClientLoop {
     // MARK: Undoing
 
     /// Undoes a take, step by step. If the session has ended, the take is undone already.
-    /// - delay: milliseconds until a released tuple returns.
+    /// - Parameter delay: milliseconds until a released tuple returns.
     func undo(
         _ step: ClientSession.Purpose, in session: SessionID, after delay: UInt64 = 0,
         _ continuation: AnswerContinuation?

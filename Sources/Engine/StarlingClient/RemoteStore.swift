@@ -65,7 +65,7 @@ struct RemoteStore: Sendable {
     }
 
     /// Runs a transaction whose guard may hold a tuple. It stays unacknowledged until the caller finishes or releases it.
-    /// - finishing: an earlier transaction of the same session. Its tuple is deleted atomically with this transaction.
+    /// - Parameter finishing: an earlier transaction of the same session. Its tuple is deleted atomically with this transaction.
     func hold(_ transaction: Transaction, finishing: HeldTransaction?) async throws(Failure) -> HeldTransaction? {
         let answer = try await send(
             .command(session: session, operation: try encode(.statement(transaction), nil)), wait: transaction.timeout,
@@ -151,7 +151,7 @@ struct RemoteStore: Sendable {
 
     // MARK: Sending
 
-    /// - header: the header of a command that its caller has numbered.
+    /// - Parameter header: the header of a command that its caller has numbered.
     func send(
         _ body: Request.Body, wait: Timeout = .none, holds: Bool = false, finishing: UInt64? = nil,
         under header: CommandHeader? = nil

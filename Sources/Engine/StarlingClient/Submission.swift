@@ -78,7 +78,7 @@ enum Submission: Sendable {
     case cancel(id: UInt64)
     case open(SessionID, timeout: UInt64, Request)
     case acknowledge(SessionID, sequence: UInt64)
-    /// - after: the delay in milliseconds.
+    /// - Parameter after: the delay in milliseconds.
     case release(SessionID, sequence: UInt64, after: UInt64, AnswerContinuation)
     case end(SessionID, Request)
     /// Resumes when the session is over.

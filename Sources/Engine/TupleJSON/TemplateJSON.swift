@@ -54,7 +54,7 @@ package enum TemplateJSON {
         return pattern
     }
 
-    /// - besides: other names that the caller accepts and has already checked. Errors list them.
+    /// - Parameter besides: other names that the caller accepts and has already checked. Errors list them.
     package static func type(_ json: JSON, path: String, besides: [String] = []) throws(InvalidJSONValue) -> ValueType {
         guard case .string(let name) = json, let type = ValueType.allCases.first(where: { "\($0)" == name }) else {
             let names = (ValueType.allCases.map { "\($0)" } + besides).joined(separator: ", ")

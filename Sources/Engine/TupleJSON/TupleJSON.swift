@@ -42,7 +42,7 @@ package enum TupleJSON {
         return values
     }
 
-    /// - depth: the number of lists and maps around this value.
+    /// - Parameter depth: the number of lists and maps around this value.
     package static func value(_ json: JSON, path: String, depth: Int = 0) throws(InvalidJSONValue) -> Value {
         switch json {
         case .null: return .null

@@ -41,7 +41,7 @@ extension NaiveModel {
         for lastWill in left { deposit(lastWill) }
     }
 
-    /// - delay: in ms. Until then, the tuple is reserved for its former holder.
+    /// - Parameter delay: in ms. Until then, the tuple is reserved for its former holder.
     mutating func release(_ session: SessionID, _ sequence: UInt64, after delay: UInt64, _ who: NaiveRights.Who) {
         guard let id = sessions[session]?.held.removeValue(forKey: sequence) else { return }
         if delay == 0 { return giveBack([(id, who.name)]) }

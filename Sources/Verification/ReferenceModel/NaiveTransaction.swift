@@ -20,7 +20,7 @@ package struct NaiveTransaction {
         case read(Seen)
         case take(Seen)
         case hold(Seen)
-        /// - until: nil if the tuple is visible at once.
+        /// - Parameter until: nil if the tuple is visible at once.
         case write(id: TupleID, space: String, Tuple, lease: Timeout, until: Transaction.Appearance?)
         case replace(Seen, Tuple)
 

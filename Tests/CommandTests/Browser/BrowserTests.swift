@@ -22,7 +22,7 @@ struct BrowserTests {
         try await run("people.py", servers: 1) { _ in [Repository.url(".build/people").path] }
     }
 
-    /// - arguments: what the script needs besides the secret of the first account and the address of the first server.
+    /// - Parameter arguments: what the script needs besides the secret of the first account and the address of the first server.
     private func run(
         _ script: String, servers: Int, _ arguments: (TestCluster) -> [String]
     ) async throws {

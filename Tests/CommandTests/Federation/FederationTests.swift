@@ -9,7 +9,7 @@ struct FederationTests {
     private static let scripts = Repository.url("Tests/CommandTests").path
 
     /// Runs servers that know one other host, and turns federation on. Ada is an admin.
-    /// - port: that of the other server.
+    /// - Parameter port: that of the other server.
     private func withSite(port: Int, _ body: (TestCluster, _ settings: [String]) async throws -> Void) async throws {
         let cluster = try await TestCluster(servers: 3)
         defer { cluster.end() }

@@ -23,7 +23,7 @@ private final class PlaceInMemory: BackupPlace {
     /// The action of another server, which runs after this one has listed the backups.
     private let meanwhile: @Sendable (inout State) -> Void
 
-    /// - needed: the pictures of new backups.
+    /// - Parameter needed: the pictures of new backups.
     init(
         _ state: State, needed: Set<BlobID> = [], makers: [String: ClusterID] = [:],
         meanwhile: @escaping @Sendable (inout State) -> Void = { _ in }

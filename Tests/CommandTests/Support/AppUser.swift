@@ -9,7 +9,7 @@ struct AppUser {
     let token: String
     let cluster: TestCluster
 
-    /// - fields: such as `status=Good morning`. Without any, this is a GET request.
+    /// - Parameter fields: such as `status=Good morning`. Without any, this is a GET request.
     func ask(_ path: String, at server: String, _ fields: [String]) async throws -> String {
         let data = fields.flatMap { ["--data-urlencode", $0] }
         let address = "http://\(cluster.httpAddress(server))\(path)"

@@ -61,8 +61,8 @@ final class TestCluster {
     /// - Returns: how.
     func waitForEnd(_ name: String) async throws -> Int32? { try await running[name]?.end() }
 
-    /// - limits: what the shell's `ulimit` is told first.
-    /// - program: the path of another program than the built one.
+    /// - Parameter limits: what the shell's `ulimit` is told first.
+    /// - Parameter program: the path of another program than the built one.
     func launch(
         _ name: String, _ arguments: [String], environment: [String: String] = [:], limits: String? = nil,
         program: String? = nil

@@ -8,7 +8,7 @@ struct WrongClock {
     let environment: [String: String]
     private let path: String
 
-    /// - seconds: how far the clock is ahead of the machine's.
+    /// - Parameter seconds: how far the clock is ahead of the machine's.
     init(ahead seconds: Int, in directory: TemporaryDirectory) async throws {
         path = "\(directory.path)/clock-\(UUID().uuidString)"
         let (source, library) = (Repository.url("Tests/Support/WrongClock/wrong_clock.c").path, "\(path).so")

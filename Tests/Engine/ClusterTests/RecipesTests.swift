@@ -35,7 +35,7 @@ struct RecipesTests {
         var cameAmidTheWork: Bool { step >= 1 && steps > step }
     }
 
-    /// - step: after so many pieces of work the leader is stopped.
+    /// - Parameter step: after so many pieces of work the leader is stopped.
     private func play(
         at place: Place, troubleAt step: Int, _ body: (any TupleStore, Trouble) async throws -> Void
     ) async throws {

@@ -265,7 +265,7 @@ extension Server {
 
 /// For what has to happen while something else lasts, such as a lease or a session: that is short first, so that tests are quick, and longer when the
 /// machine was too busy.
-/// - body: returns whether it was in time.
+/// - Parameter body: returns whether it was in time.
 func withLongEnough(_ shortest: UInt64, _ body: (UInt64) async throws -> Bool) async throws {
     for factor in [1, 4, 16] as [UInt64] where try await body(factor * shortest) { return }
     Issue.record("[timed out] it was not in time with \(16 * shortest) either")

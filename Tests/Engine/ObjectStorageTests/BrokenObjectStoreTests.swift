@@ -40,7 +40,7 @@ struct BrokenObjectStoreTests {
         func add(_ line: String) { lines.withLock { $0.append(line) } }
     }
 
-    /// - servers: the other servers of the cluster.
+    /// - Parameter servers: the other servers of the cluster.
     private func storage(
         _ store: TestBucket, of cluster: String = "c1", with servers: any BlobStore = LinkedServers()
     ) -> ObjectStorage {

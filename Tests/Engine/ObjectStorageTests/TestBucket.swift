@@ -70,7 +70,7 @@ final class TestBucket: Sendable {
         set { contents.objects.withLock { $0[name] = newValue } }
     }
 
-    /// - fault: the answer to every request; nil if the store works.
+    /// - Parameter fault: the answer to every request; nil if the store works.
     func fail(with fault: Receiver.Reply?) { contents.fault.withLock { $0 = fault } }
 
     /// Accepts connections, and answers much later than anybody waits.

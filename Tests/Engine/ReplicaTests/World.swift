@@ -256,7 +256,7 @@ struct World {
         network.removeAll { $0.from == NodeID(UInt64(i + 1)) || $0.to == NodeID(UInt64(i + 1)) }
     }
 
-    /// - mayVote: false if the log was found damaged.
+    /// - Parameter mayVote: false if the log was found damaged.
     mutating func restart(_ i: Int, mayVote: Bool = true) {
         let server = servers[i]
         var machine = StateMachine()

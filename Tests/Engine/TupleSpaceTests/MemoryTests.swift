@@ -7,7 +7,7 @@ struct MemoryTests {
     private static let limit = 1 << 20
     private static let text = Value.string(String(repeating: "x", count: 10_000))
 
-    /// - hasAccounts: with them, each has a share.
+    /// - Parameter hasAccounts: with them, each has a share.
     private func test(hasAccounts: Bool = true) -> TestMachine {
         var test = TestMachine(level: FeatureLevels.memory)
         if hasAccounts { test.setPolicy(Policy(write: .signedIn), of: "rights") }

@@ -9,7 +9,7 @@ struct TestMachine {
     private(set) var sequence: UInt64 = 0
     private(set) var answers: [Harness.Answer] = []
 
-    /// - level: what the leader has told the state machine.
+    /// - Parameter level: what the leader has told the state machine.
     init(level: UInt32 = FeatureLevels.released) { harness.apply(0, 0, .raiseLevel(level)) }
 
     var machine: StateMachine { harness.machine }

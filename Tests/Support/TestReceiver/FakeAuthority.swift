@@ -54,7 +54,7 @@ public final class FakeAuthority: Sendable {
     private let fetch: Fetch
     private let state = Mutex(State())
 
-    /// - now: the time at which certificates begin. They are valid for 90 days.
+    /// - Parameter now: the time at which certificates begin. They are valid for 90 days.
     public init(now: @escaping @Sendable () -> Date = { Date() }, fetch: @escaping Fetch) {
         (self.now, self.fetch) = (now, fetch)
     }

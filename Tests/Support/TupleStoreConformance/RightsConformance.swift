@@ -18,9 +18,9 @@ public struct RightsConformance: Sendable {
     private let digest: @Sendable (String) -> TokenDigest
     private let showing: @Sendable (String?) async throws -> any TupleStore
 
-    /// - admin: an operator's view.
-    /// - digest: of a token.
-    /// - showing: the view of whoever shows a token, or none. It may be asked for again.
+    /// - Parameter admin: an operator's view.
+    /// - Parameter digest: of a token.
+    /// - Parameter showing: the view of whoever shows a token, or none. It may be asked for again.
     public init(
         spacePrefix: String = "rights", admin: any TupleStore, digest: @escaping @Sendable (String) -> TokenDigest,
         showing: @escaping @Sendable (String?) async throws -> any TupleStore

@@ -4,7 +4,7 @@ struct DiskWarning: Sendable {
     static let least: UInt64 = 1 << 30
     private var isLow = false
 
-    /// - room: the number of bytes that can still be added.
+    /// - Parameter room: the number of bytes that can still be added.
     /// - Returns: nil if there is nothing new.
     mutating func sentence(room: UInt64) -> String? {
         // The end of the warning needs a little more room, so that it does not come and go.

@@ -11,7 +11,7 @@ struct ClientCredentials {
     /// Judges from a proof whether a server of this name was invited.
     private let judge: (_ proof: [UInt8], _ name: String) -> Invitation.Verdict
 
-    /// - keys: this server's keys; nil without encryption.
+    /// - Parameter keys: this server's keys; nil without encryption.
     init(operators: [CurvePublicKey], keys: CurveKeyPair?, clock: ClusterClock) {
         self.operators = keys.map { _ in operators.map { Array($0.z85.utf8) } }
         judge = { proof, name in

@@ -199,7 +199,7 @@ final class ClientListener {
         }
     }
 
-    /// - isOperator: operators are admitted even if all places are taken, so that they can find out why.
+    /// - Parameter isOperator: operators are admitted even if all places are taken, so that they can find out why.
     private func admit(isOperator: Bool, _ now: MonotonicTime) throws(Failure) -> ClientConnection {
         guard isOperator || connections.count < maximumConnections else {
             throw Failure(.busy, "\(maximumConnections) clients are connected, which is the limit")

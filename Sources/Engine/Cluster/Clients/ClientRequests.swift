@@ -33,7 +33,7 @@ final class ClientRequests {
         self.replies = replies
     }
 
-    /// - frame: the frame with the request.
+    /// - Parameter frame: the frame with the request.
     func accept(
         _ request: ClientRequest, from connection: ClientConnection, in frame: Frame,
         _ replica: inout Replica,

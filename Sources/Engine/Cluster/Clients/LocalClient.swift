@@ -123,7 +123,7 @@ final class LocalClient: Sendable {
 
     /// Runs a command until it is answered. If the calling task is cancelled, this returns at once with `outcome-unknown`. A waiting take is then
     /// cancelled, and a tuple that it may still get is given back.
-    /// - isHeld: whether the reply may contain a tuple that stays held or reserved until the caller settles it.
+    /// - Parameter isHeld: whether the reply may contain a tuple that stays held or reserved until the caller settles it.
     /// - Returns: the answer, and the command's header, by which a held take is acknowledged or released.
     func command(
         _ operation: Operation, isHeld: Bool = false, as credential: Credential = .anonymous
@@ -275,7 +275,7 @@ final class LocalClient: Sendable {
         return value
     }
 
-    /// - question: makes the request. The answer is delivered to its token.
+    /// - Parameter question: makes the request. The answer is delivered to its token.
     private func ask(_ question: (RequestToken) -> ReplicaInbox.Message) async -> Answer {
         let token = state.withLock { $0.newToken() }
         let question = question(RequestToken(token))

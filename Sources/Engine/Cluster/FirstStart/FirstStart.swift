@@ -18,7 +18,7 @@ public struct FirstStart: Sendable {
     public enum Input: Sendable {
         /// The time, which never goes back. This is also the first input.
         case tick(MonotonicTime)
-        /// - from: the server whose key the connection proved; nil if connections are not encrypted.
+        /// - Parameter from: the server whose key the connection proved; nil if connections are not encrypted.
         case message(FirstStartMessage, from: String?)
         /// The configuration of the last `persist` effect is durable.
         case persisted

@@ -190,7 +190,7 @@ extension Notice {
         }
     }
 
-    /// - here: this server's name.
+    /// - Parameter here: this server's name.
     func meaning(_ name: (NodeID) -> String, here: String) -> ClusterStatus.Event.Meaning? {
         switch self {
         case .leaderChanged(let id?, _): .leads(name(id))

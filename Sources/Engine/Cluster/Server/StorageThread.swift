@@ -8,7 +8,7 @@ final class StorageThread<Files: FileSystem>: Sendable {
     enum Job: Sendable {
         case write(StorageWrite)
         /// Removes the entries before this index. Afterwards the mark of the newest snapshot is durable, so older snapshots can go, too.
-        /// - then: receives the index of the snapshot that the log names.
+        /// - Parameter then: receives the index of the snapshot that the log names.
         case compact(before: LogIndex, then: @Sendable (_ marked: LogIndex) -> Void)
         /// Notes that this server lacks entries that it had acknowledged. This was found out in the given term.
         case demandRepair(Term)

@@ -36,7 +36,7 @@ struct BatchPace: Sendable {
         return batch.bytes >= min(limit, max(inFlight, usualBytes / 2))
     }
 
-    /// - isCommitted: whether all entries are committed. Otherwise their clients will join the batch, too.
+    /// - Parameter isCommitted: whether all entries are committed. Otherwise their clients will join the batch, too.
     private func awaitsGroup(with commands: Int, isCommitted: Bool, now: MonotonicTime) -> Bool {
         guard group >= Self.smallestGroup, now.since(proposedAt) < Self.groupTimeoutNanoseconds else { return false }
         return Double(commands) < (isCommitted ? min(Self.largestGroup, group * 0.9) : Self.largestGroup)

@@ -36,7 +36,7 @@ struct PendingCommands: Sendable {
 
     subscript(key: CommandKey) -> Pending? { inFlight[key] ?? waiting[key] }
 
-    /// - isSent: whether the command is sent at once, as nearly all are.
+    /// - Parameter isSent: whether the command is sent at once, as nearly all are.
     /// - Returns: false if the same command waits here already; the token then waits with it.
     mutating func insert(
         _ key: CommandKey, command: [UInt8], token: RequestToken, at now: MonotonicTime, answerBy: MonotonicTime,

@@ -7,7 +7,7 @@ extension Replica {
     /// Applies entries in log order, with a limit of bytes for each pass, so that a server that has much to catch up with still sends its heartbeats.
     /// While a snapshot is being loaded, everything waits.
     ///
-    /// - inParts: whether to return as soon as there are replies. A part of an entry may then be left: see `applyCommitted`.
+    /// - Parameter inParts: whether to return as soon as there are replies. A part of an entry may then be left: see `applyCommitted`.
     mutating func applyBacklog(inParts: Bool = false) {
         guard snapshots.installing == nil else { return }
         let limit = inParts && commands.pending.count > 0 ? settings.commandsPerPart : .max

@@ -5,7 +5,7 @@ import TupleSpace
 /// Commands from clients.
 extension Replica {
     /// Handles a client's command. This server answers it after applying it.
-    /// - operation: the encoded operation. The same bytes go to the log.
+    /// - Parameter operation: the encoded operation. The same bytes go to the log.
     public mutating func command(_ token: RequestToken, header: CommandHeader, operation: UnsafeRawBufferPointer) {
         guard operation.count <= Limits.commandBytes else {
             return effects.reply(

@@ -71,7 +71,7 @@ struct PeerTable: Sendable {
     }
 
     /// The nanoseconds for which a peer has not heard this server, according to its last status; 0 if that is unknown.
-    /// - since: the start of this process. Messages of an earlier process do not count.
+    /// - Parameter started: the start of this process. Messages of an earlier process do not count.
     func unheard(by id: NodeID, since started: MonotonicTime, at now: MonotonicTime) -> UInt64 {
         guard let status = peers[id]?.status, status.echo != 0 else { return 0 }
         return min(status.echoHeld, now.since(started))

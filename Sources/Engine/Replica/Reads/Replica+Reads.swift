@@ -4,8 +4,8 @@ import TupleSpace
 
 extension Replica {
     /// Handles a client's query.
-    /// - query: an encoded `Query`.
-    /// - timeout: how long a `read` without a match waits, by this server's clock. Ignored for other queries.
+    /// - Parameter query: an encoded `Query`.
+    /// - Parameter timeout: how long a `read` without a match waits, by this server's clock. Ignored for other queries.
     public mutating func query(
         _ token: RequestToken, query: UnsafeRawBufferPointer, consistency: Consistency, timeout: Timeout,
         as credential: Credential = .anonymous

@@ -59,7 +59,7 @@ struct ClockComparison: Sendable {
     var isRead: Bool { own != nil }
     func isKnown(_ id: NodeID) -> Bool { peers[id]?.ahead != nil }
 
-    /// - asks: whether the receiver must answer at once.
+    /// - Parameter asks: whether the receiver must answer at once.
     func message(to id: NodeID, wall: UInt64, at now: MonotonicTime, asks: Bool) -> PeerClock {
         let peer = peers[id] ?? Peer()
         let held = now.since(peer.arrivedAt)
@@ -71,7 +71,7 @@ struct ClockComparison: Sendable {
     // MARK: - The cluster's time
 
     /// Computes the cluster's time. It continues unchanged while it is within the range where the majority's median can be, given the unknown clocks.
-    /// - lastStamp: the wall time of the newest entry; 0 if there is none. For a server that has just started, this is a lower bound.
+    /// - Parameter lastStamp: the wall time of the newest entry; 0 if there is none. For a server that has just started, this is a lower bound.
     mutating func compare(_ voters: [NodeID], own id: NodeID, lastStamp: UInt64, at now: MonotonicTime) {
         let clocks = voters.compactMap { $0 == id ? own : peers[$0]?.ahead }.sorted()
         let possible = clocks.filter { $0 >= Self.earliest - now.milliseconds }

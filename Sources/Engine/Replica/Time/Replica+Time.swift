@@ -53,7 +53,7 @@ extension Replica {
         return min(level, settings.raft.supportedFeatureLevel) >= FeatureLevels.clocks
     }
 
-    /// - asks: whether the peer must answer at once.
+    /// - Parameter asks: whether the peer must answer at once.
     private mutating func sendClock(to peer: NodeID, asks: Bool) {
         effects.send(.clock(clocks.message(to: peer, wall: wallMilliseconds, at: now, asks: asks)), to: peer)
     }

@@ -74,7 +74,7 @@ enum TerminationSignal {
     }
 
     /// Removes the handler.
-    /// - hasCome: whether a signal takes its usual effect now.
+    /// - Parameter hasCome: whether a signal takes its usual effect now.
     private static func giveBack(hasCome: Bool) {
         if present == unsafeBitCast(handler, to: Int.self) { signal(SIGTERM, SIG_DFL) }
         guard hasCome else { return }

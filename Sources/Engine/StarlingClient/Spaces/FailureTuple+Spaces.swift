@@ -2,7 +2,7 @@ import TupleSpace
 
 extension FailureTuple {
     /// Makes a failure tuple with typed fields: `FailureTuple(to: client.space("deaths"), "worker", name)`.
-    /// - lease: how long the tuple exists after the end of the session.
+    /// - Parameter lease: how long the tuple exists after the end of the session.
     public init<each Field: FieldValue>(
         to space: Space, _ fields: repeat each Field, lease: Timeout = .forever
     ) {

@@ -17,7 +17,7 @@ extension TupleStore {
     /// The limit is lower than `Limits.statementBytes`, because each tuple needs some bytes around it.
     private static var bytesAtOnce: Int { 900_000 }
 
-    /// - steps: steps that write one tuple each, and the sizes of the tuples.
+    /// - Parameter steps: steps that write one tuple each, and the sizes of the tuples.
     func writeAll(_ steps: [(step: Transaction.Step, bytes: Int)]) async throws(Failure) -> [TupleID] {
         var ids: [TupleID] = []
         var rest = steps[...]

@@ -46,7 +46,7 @@ public indirect enum Operation: Equatable, Sendable {
     case takeAll(space: String, template: Template, page: Page)
     /// Replaces a visible tuple by another, which keeps its id and lease. Replies `written`, or `noMatch`.
     case replace(space: String, id: TupleID, tuple: Tuple)
-    /// - holds: as in a queue, only hides the tuple until the session acknowledges or releases this command. Otherwise the take is final.
+    /// - Parameter holds: as in a queue, only hides the tuple until the session acknowledges or releases this command. Otherwise the take is final.
     case take(space: String, template: Template, timeout: Timeout, holds: Bool)
     /// Ends an earlier take of this session if it still waits. That take then replies `noMatch`. This command always replies `done`.
     case cancel(sequence: UInt64)

@@ -11,7 +11,7 @@ public struct EventView {
     /// All bytes of the event.
     let encoding: UnsafeRawBufferPointer
 
-    /// - bytes: an event that was encoded here, or validated when it was restored.
+    /// - Parameter bytes: an event that was encoded here, or validated when it was restored.
     init(_ bytes: UnsafeRawBufferPointer) {
         var scan = ByteScan(bytes)
         let index = scan.word()

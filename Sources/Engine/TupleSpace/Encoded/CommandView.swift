@@ -144,7 +144,7 @@ enum OperationView {
     /// The bytes of a valid operation of a rare kind, which is decoded in full when it is done.
     case rare(UnsafeRawBufferPointer)
     case cancel(sequence: UInt64)
-    /// - delay: milliseconds until the tuple returns.
+    /// - Parameter delay: milliseconds until the tuple returns.
     case release(sequence: UInt64, delay: UInt64)
     case acknowledge
     case keyed(Keyed)

@@ -10,7 +10,7 @@ public struct EncodedFields {
     /// The number of all fields.
     public let count: Int
 
-    /// - tuple: a valid tuple.
+    /// - Parameter tuple: a valid tuple.
     init(_ tuple: UnsafeRawBufferPointer) {
         (self.tuple, scan) = (tuple, ByteScan(tuple))
         count = Int(truncatingIfNeeded: scan.varint())

@@ -67,7 +67,7 @@ enum EncodedValue {
     }
 
     /// Moves past a valid value, and mixes it into a hash. Equal values give equal hashes, even if their encodings differ.
-    /// - salt: a number below 2^16 that is also mixed in.
+    /// - Parameter salt: a number below 2^16 that is also mixed in.
     @inline(__always)
     static func hash(_ scan: inout ByteScan, salt: Int, into hash: inout FieldHash) {
         let head = UInt64(truncatingIfNeeded: salt)

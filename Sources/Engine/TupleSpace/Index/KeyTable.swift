@@ -43,7 +43,7 @@ struct KeyTable: Sendable {
     }
 
     /// Sets the value of a key, unless it has one.
-    /// - value: not 0.
+    /// - Parameter value: not 0.
     /// - Returns: the value that the key already had, and keeps; 0 if it had none.
     mutating func add(_ key: UInt64, _ value: UInt64) -> UInt64 {
         if (count + 1) * 4 > slots.count * 3 { resize(to: max(8, slots.count * 2)) }
@@ -57,7 +57,7 @@ struct KeyTable: Sendable {
         return old
     }
 
-    /// - value: not 0.
+    /// - Parameter value: not 0.
     mutating func set(_ key: UInt64, _ value: UInt64) {
         if (count + 1) * 4 > slots.count * 3 { resize(to: max(8, slots.count * 2)) }
         let place = slots.withUnsafeBufferPointer { KeyTable.find(key, in: $0) }

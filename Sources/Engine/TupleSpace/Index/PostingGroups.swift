@@ -10,7 +10,7 @@ struct PostingGroups: Sendable {
     private var keys: ContiguousArray<UInt64> = []
 
     /// Inserts entries into an index. Each key gets all its ids at once.
-    /// - entries: their keys are overwritten.
+    /// - Parameter entries: their keys are overwritten.
     mutating func move(_ entries: UnsafeMutableBufferPointer<Entry>, to index: inout PostingIndex) {
         guard !entries.isEmpty else { return }
         replaceKeysByGroups(in: entries)
@@ -40,7 +40,7 @@ struct PostingGroups: Sendable {
         }
     }
 
-    /// - places: has one element for each group, and one more. It receives the end of each group in `ids`.
+    /// - Parameter places: has one element for each group, and one more. It receives the end of each group in `ids`.
     private static func sort(
         _ entries: UnsafeMutableBufferPointer<Entry>, into ids: UnsafeMutableBufferPointer<UInt64>,
         _ places: UnsafeMutableBufferPointer<Int>

@@ -73,7 +73,7 @@ struct PostingIndex: Sendable {
         return shards[shard].lists[Int(value & ~Self.listMark)].count
     }
 
-    /// - id: above 0 and below 2^63.
+    /// - Parameter id: above 0 and below 2^63.
     mutating func insert(_ key: UInt64, _ id: UInt64) {
         var place = shard(key)
         guard shards[place].insert(key, id) else { return }
@@ -119,7 +119,7 @@ extension PostingIndex.Shard {
         return false
     }
 
-    /// - key: a key that the shard has.
+    /// - Parameter key: a key that the shard has.
     fileprivate mutating func insert(_ key: UInt64, more ids: UnsafeBufferPointer<UInt64>) {
         let value = table[key]
         if value >= PostingIndex.listMark { return lists[Int(value & ~PostingIndex.listMark)].insert(contentsOf: ids) }

@@ -1,7 +1,7 @@
 import ByteCoding
 
 extension StateMachine {
-    /// - name: the space; empty for the default policy of all spaces that have none of their own.
+    /// - Parameter name: the space; empty for the default policy of all spaces that have none of their own.
     mutating func setPolicy(_ policy: Policy?, for name: String, _ command: CommandView) -> Outcome {
         guard name.isEmpty || SpaceName.isValid(name) else { return .failed(.invalidSpace) }
         return Array(name.utf8).withUnsafeBytes { space in
@@ -42,7 +42,7 @@ extension StateMachine {
         Array(digest.text.utf8).withUnsafeBytes { decisions.mix($0) }
     }
 
-    /// - space: empty for the default policy.
+    /// - Parameter space: empty for the default policy.
     func mayAdminister(_ space: UnsafeRawBufferPointer, _ caller: Caller) -> Bool {
         if caller.isAdmin { return true }
         // If no policy says who may administer the space, only admins may.

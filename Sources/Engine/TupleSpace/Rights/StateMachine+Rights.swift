@@ -57,7 +57,7 @@ struct Permission {
 
 extension StateMachine {
     /// Calls `body` with the caller that a credential stands for. Returns nil if the cluster does not know the token.
-    /// - credential: as it stands in a command.
+    /// - Parameter credential: as it stands in a command.
     func identify<Result>(_ credential: UnsafeRawBufferPointer, _ body: (Caller) -> Result) -> Result? {
         switch credential.first {
         case Credential.tokenMark: return identity(of: credential)?.use(body)
@@ -151,7 +151,7 @@ extension StateMachine {
 
     // MARK: - Conditions
 
-    /// - tuple: nil if it is not known. Conditions that depend on the tuple then do not hold.
+    /// - Parameter tuple: nil if it is not known. Conditions that depend on the tuple then do not hold.
     private func holds(_ condition: Condition, of tuple: UnsafeRawBufferPointer?, for caller: Caller) -> Bool {
         switch condition {
         case .signedIn: return !caller.name.isEmpty
@@ -229,7 +229,7 @@ extension StateMachine {
 }
 
 extension ByteWriter {
-    /// - field: an encoded value. A string is case-folded first.
+    /// - Parameter field: an encoded value. A string is case-folded first.
     fileprivate mutating func write(folded field: UnsafeRawBufferPointer) {
         var scan = ByteScan(field)
         guard scan.byte() == ValueTag.string else { return write(raw: field) }

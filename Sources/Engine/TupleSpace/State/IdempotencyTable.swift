@@ -144,7 +144,7 @@ struct IdempotencyTable: Sendable {
         shares.add(1, to: CallerCounts.key(view.caller))
     }
 
-    /// - id: the highest id that was ever given to a record.
+    /// - Parameter id: the highest id that was ever given to a record.
     mutating func restoreLastID(_ id: UInt64) throws(MalformedBytes) {
         guard id >= lastID, id < 1 << 63 else { throw MalformedBytes("last idempotency key", at: 0) }
         lastID = id

@@ -8,10 +8,10 @@ struct RightsTable: Sendable {
     /// Whether there is any policy. Without one, nothing is forbidden.
     var hasPolicies: Bool { fallback != nil || !policies.isEmpty }
 
-    /// - space: nil if the space does not exist.
+    /// - Parameter space: nil if the space does not exist.
     func policy(of space: UInt16?) -> Policy? { space.flatMap { policies[$0] } ?? fallback }
 
-    /// - space: nil for the policy of all spaces that have none of their own.
+    /// - Parameter space: nil for the policy of all spaces that have none of their own.
     mutating func set(_ policy: Policy?, for space: UInt16?) {
         if let space { policies[space] = policy } else { fallback = policy }
     }

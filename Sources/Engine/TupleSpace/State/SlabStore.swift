@@ -20,10 +20,10 @@ struct SlabStore: Sendable {
     private var firsts: ContiguousArray<UInt64> = []
     private(set) var count = 0
 
-    /// - id: above all earlier ids, and below 2^63.
-    /// - label: any number, returned with the record.
-    /// - trailer: a word that is stored beside the bytes.
-    /// - owner: another word; 0 takes no memory.
+    /// - Parameter id: above all earlier ids, and below 2^63.
+    /// - Parameter label: any number, returned with the record.
+    /// - Parameter trailer: a word that is stored beside the bytes.
+    /// - Parameter owner: another word; 0 takes no memory.
     mutating func append(
         _ id: UInt64, label: UInt16, held: Bool = false, _ bytes: UnsafeRawBufferPointer, trailer: UInt64? = nil,
         owner: UInt64 = 0
@@ -321,7 +321,7 @@ extension SlabStore {
 
         init() {}
 
-        /// - bytes: the expected size of the records. If the arrays grew by doubling, each would be copied several times.
+        /// - Parameter bytes: the expected size of the records. If the arrays grew by doubling, each would be copied several times.
         init(likely bytes: Int) {
             self.bytes.reserveCapacity(bytes + bytes / 16)
             entries.reserveCapacity(SlabStore.slabRecords / 2)

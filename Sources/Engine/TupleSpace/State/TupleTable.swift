@@ -12,7 +12,7 @@ struct TupleIndex: Sendable {
         return hash.value
     }
 
-    /// - keys: of the tuple's fields and its shape, by `FieldKeys.with`.
+    /// - Parameter keys: of the tuple's fields and its shape, by `FieldKeys.with`.
     mutating func insert(_ id: UInt64, space: UInt16, keys: UnsafeBufferPointer<UInt64>) {
         for i in 0..<keys.count - 1 { fields.insert(keys[i], id) }
         shapes.insert(Self.shape(space, keys.count - 1), id)
@@ -99,8 +99,8 @@ struct TupleTable: Sendable {
     /// The number of all tuples, including held ones.
     var count: Int { records.count }
 
-    /// - owner: the new owner of the space, unless it has tuples.
-    /// - mayGo: whether a space without tuples may lose its number to the new space.
+    /// - Parameter owner: the new owner of the space, unless it has tuples.
+    /// - Parameter mayGo: whether a space without tuples may lose its number to the new space.
     /// - Returns: nil if the table is full.
     mutating func addSpace(
         _ name: UnsafeRawBufferPointer, owner: UInt64, orInPlaceOf mayGo: (UInt16) -> Bool
@@ -123,8 +123,8 @@ struct TupleTable: Sendable {
         spaces.number(of: name) ?? spaces.add(name, owner: owner)
     }
 
-    /// - keys: of the tuple's fields and its shape, by `FieldKeys.with`.
-    /// - owner: the user whose share of the memory the tuple takes; 0 if it counts for no user.
+    /// - Parameter keys: of the tuple's fields and its shape, by `FieldKeys.with`.
+    /// - Parameter owner: the user whose share of the memory the tuple takes; 0 if it counts for no user.
     mutating func insert(
         _ id: UInt64, space: UInt16, tuple: UnsafeRawBufferPointer, keys: UnsafeBufferPointer<UInt64>, held: Bool,
         leaseEnd: UInt64? = nil, owner: UInt64
@@ -152,7 +152,7 @@ struct TupleTable: Sendable {
         batch.tuples.append((id, space, batch.keys.count))
     }
 
-    /// - index: an index of all tuples that are not held.
+    /// - Parameter index: an index of all tuples that are not held.
     mutating func adopt(_ index: consuming TupleIndex) { self.index = index }
 
     func isHeld(_ id: UInt64) -> Bool { records.place(of: id).map(records.isHeld) ?? false }
@@ -237,7 +237,7 @@ extension TupleTable {
         return leases.remove(Deadline(time: end, id: id))
     }
 
-    /// - end: nil for no lease.
+    /// - Parameter end: nil for no lease.
     mutating func setLeaseEnd(of id: UInt64, _ end: UInt64?) {
         guard let place = records.place(of: id) else { return }
         let old = records.trailer(place)
@@ -253,7 +253,7 @@ extension TupleTable {
 
     /// Replaces a tuple under the same id. It keeps its lease.
     /// - Precondition: the tuple is held, so that it is not in the index.
-    /// - owner: the owner of the new tuple.
+    /// - Parameter owner: the owner of the new tuple.
     mutating func rewrite(_ id: UInt64, _ tuple: UnsafeRawBufferPointer, owner: UInt64) {
         guard let place = records.place(of: id), records.isHeld(place) else { return }
         memory.remove(records.withBytes(place, MemoryCost.of), from: records.owner(place))
@@ -282,8 +282,8 @@ extension TupleTable {
     /// Calls `visit` with the visible tuples that match, oldest first (or newest first), until it returns false.
     ///
     /// The tuples alone determine which candidates are examined, so that the search reaches its limit at the same tuple on every server.
-    /// - isAllowed: whether the caller may have a tuple. Other tuples do not match.
-    /// - limit: nil for `examinedCandidates`.
+    /// - Parameter isAllowed: whether the caller may have a tuple. Other tuples do not match.
+    /// - Parameter limit: nil for `examinedCandidates`.
     /// - Returns: the id at which the search gave up, because more than `limit` tuples did not match; nil if it did not give up.
     func search(
         _ template: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, _ bounds: Bounds = Bounds(),

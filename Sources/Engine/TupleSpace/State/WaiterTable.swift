@@ -86,7 +86,7 @@ struct WaiterView {
         self.siblings = siblings
     }
 
-    /// - record: a record from `encode`, or one that `check` has validated.
+    /// - Parameter record: a record from `encode`, or one that `check` has validated.
     init(_ record: UnsafeRawBufferPointer) {
         var scan = ByteScan(record)
         self.init(&scan)
@@ -181,7 +181,7 @@ struct WaiterTable: Sendable {
     /// The earliest finite deadline.
     var firstDeadline: Deadline? { deadlines.first }
 
-    /// - id: above all earlier ids.
+    /// - Parameter id: above all earlier ids.
     mutating func insert(_ id: UInt64, _ waiter: WaiterView) {
         var waiter = waiter
         waiter.indexKey = indexKey(waiter.template, space: waiter.space)
@@ -245,7 +245,7 @@ struct WaiterTable: Sendable {
     }
 
     /// The oldest waiter after `last` whose template matches.
-    /// - keys: the tuple's keys, from `FieldKeys.with`.
+    /// - Parameter keys: the tuple's keys, from `FieldKeys.with`.
     func oldest(
         matching tuple: UnsafeRawBufferPointer, in space: UnsafeRawBufferPointer, keys: UnsafeBufferPointer<UInt64>,
         behind last: UInt64 = 0

@@ -147,7 +147,7 @@ extension StateMachine {
         repeatReply(outcome, session: command.session, sequence: command.sequence, into: &applied)
     }
 
-    /// - key: the idempotency key that the operation runs under, if any.
+    /// - Parameter key: the idempotency key that the operation runs under, if any.
     mutating func perform(
         _ operation: OperationView, _ command: CommandView, slot: Int, key: Key?, into applied: inout Applied
     ) -> Outcome {

@@ -15,7 +15,7 @@ extension StateMachine {
     }
 
     /// Like `answer`, on the bytes of an encoded query, appending an encoded reply: the hot path of reads.
-    /// - limit: how many tuples or names the query may examine here. Longer queries are answered from a `picture`, on another thread.
+    /// - Parameter limit: how many tuples or names the query may examine here. Longer queries are answered from a `picture`, on another thread.
     /// - Returns: false, with nothing appended, if the query must examine more than `limit`.
     @discardableResult
     public func answer(

@@ -61,7 +61,7 @@ extension StateMachine {
 
     /// Ends several sessions. All their waiters are removed before any held tuple returns, so that no tuple is offered to a session that is ending.
     /// The tuples return oldest first. Then the last wills of the sessions that died are carried out.
-    /// - command: the command by which a session ends itself; nil if the leader ends the sessions.
+    /// - Parameter command: the command by which a session ends itself; nil if the leader ends the sessions.
     mutating func endSessions(_ ids: [UInt64], by command: CommandView?, into applied: inout Applied) {
         var held: [(id: UInt64, caller: [UInt8])] = []
         var left: [LastWillTable.LastWill] = []

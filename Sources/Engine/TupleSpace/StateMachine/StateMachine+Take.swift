@@ -2,7 +2,7 @@ import ByteCoding
 
 extension StateMachine {
     /// Takes the oldest matching tuple, or waits for one.
-    /// - milliseconds: how long to reserve the tuple; nil for a take without a reservation.
+    /// - Parameter milliseconds: how long to reserve the tuple; nil for a take without a reservation.
     mutating func take(
         _ take: OperationView.Take, reserving milliseconds: UInt64? = nil, _ command: CommandView, slot: Int, key: Key?
     ) -> Outcome {
@@ -138,7 +138,7 @@ extension StateMachine {
 
     // MARK: - Held tuples
 
-    /// - delay: milliseconds until the tuple returns to its place.
+    /// - Parameter delay: milliseconds until the tuple returns to its place.
     mutating func release(
         _ sequence: UInt64, after delay: UInt64, _ command: CommandView, slot: Int, into applied: inout Applied
     ) -> Outcome {
@@ -156,7 +156,7 @@ extension StateMachine {
     }
 
     /// Returns held tuples to their places, and offers each to the waiters.
-    /// - held: the tuples, ascending by id, with the callers who held them.
+    /// - Parameter held: the tuples, ascending by id, with the callers who held them.
     mutating func giveBack(_ held: [(id: UInt64, caller: [UInt8])], into applied: inout Applied) {
         for (id, caller) in held {
             if let end = tuples.leaseEnd(of: id), end <= leaseTime, !mutations.contains(.returnsIgnoreTheEnd) {

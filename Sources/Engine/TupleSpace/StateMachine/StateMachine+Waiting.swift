@@ -30,8 +30,8 @@ extension StateMachine {
     }
 
     /// Ends a waiter and gives its command an outcome.
-    /// - view: must stay readable after the waiter is removed.
-    /// - keeps: whether the idempotency key remembers the outcome.
+    /// - Parameter view: must stay readable after the waiter is removed.
+    /// - Parameter keeps: whether the idempotency key remembers the outcome.
     mutating func settle(
         _ waiter: UInt64, _ view: WaiterView, _ outcome: Outcome, keeps: Bool, into applied: inout Applied
     ) {

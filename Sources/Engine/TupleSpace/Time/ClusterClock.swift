@@ -14,7 +14,7 @@ public final class ClusterClock: Sendable {
     private let reading = Mutex(Reading())
     private let ownClock: @Sendable () -> UInt64
 
-    /// - now: the clock to use until `set` is called, in milliseconds since 1970. The default is this machine's clock.
+    /// - Parameter now: the clock to use until `set` is called, in milliseconds since 1970. The default is this machine's clock.
     public init(now: @escaping @Sendable () -> UInt64 = { MachineClock.wallMilliseconds }) {
         ownClock = now
     }
@@ -37,12 +37,12 @@ public final class ClusterClock: Sendable {
     /// The lowest id of tuples that were written at this time or later.
     public func firstID(at time: UInt64) -> TupleID { reading.withLock { $0.corrections.firstID(at: time) } }
 
-    /// - ahead: milliseconds that the cluster's time is ahead of this machine's monotonic clock; nil to go by the machine's wall clock.
+    /// - Parameter ahead: milliseconds that the cluster's time is ahead of this machine's monotonic clock; nil to go by the machine's wall clock.
     package func set(ahead: Int64?, isCertain: Bool = true, _ corrections: ClockCorrections) {
         reading.withLock { $0 = Reading(ahead: ahead, isCertain: isCertain, corrections: corrections) }
     }
 
-    /// - now: the cluster's time in milliseconds since 1970.
+    /// - Parameter now: the cluster's time in milliseconds since 1970.
     package func set(now: UInt64, _ corrections: ClockCorrections) {
         set(ahead: Int64(clamping: now) - Self.monotonicMilliseconds, corrections)
     }

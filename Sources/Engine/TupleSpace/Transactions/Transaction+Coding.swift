@@ -32,7 +32,7 @@ extension Transaction {
         }
     }
 
-    /// - extended: whether to allow what feature level 8 added. If not, errors must be those of earlier releases: see `TransactionCheck`.
+    /// - Parameter extended: whether to allow what feature level 8 added. If not, errors must be those of earlier releases: see `TransactionCheck`.
     /// - Throws: also for what `problem` finds.
     public init(from reader: inout ByteReader, extended: Bool) throws(MalformedBytes) {
         let start = reader.offset

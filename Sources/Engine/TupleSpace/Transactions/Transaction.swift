@@ -40,7 +40,7 @@ public struct Transaction: Equatable, Sendable {
 
     /// A step of an alternative. Steps are numbered from 1; the guard is step 0.
     public enum Step: Equatable, Sendable {
-        /// - lease: the time that the tuple lasts from now on.
+        /// - Parameter lease: the time that the tuple lasts from now on.
         case write(space: String, TupleExpression, lease: Timeout)
         /// Writes a tuple that appears later. Its lease begins at once.
         case writeHidden(space: String, TupleExpression, lease: Timeout, until: Appearance)
@@ -112,7 +112,7 @@ extension Transaction {
     }
 
     /// Why the transaction is invalid in any state; nil if it is valid.
-    /// - limit: the maximum number of steps in an alternative.
+    /// - Parameter limit: the maximum number of steps in an alternative.
     public func problem(steps limit: Int = Limits.steps) -> String? {
         guard (1...Limits.alternatives).contains(alternatives.count) else {
             return "a statement has 1 to \(Limits.alternatives) alternatives, and this one has \(alternatives.count)"

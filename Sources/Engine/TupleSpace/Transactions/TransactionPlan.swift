@@ -9,7 +9,8 @@ struct TransactionPlan {
         case take(UInt64)
         /// Only the guard can hold a tuple.
         case hold(UInt64)
-        /// - lease: milliseconds; nil for no lease. - delay: the milliseconds for which the tuple is hidden.
+        /// - Parameter lease: milliseconds; nil for no lease.
+        /// - Parameter delay: the milliseconds for which the tuple is hidden.
         case write(id: UInt64, space: String, tuple: [UInt8], lease: UInt64?, delay: UInt64)
         case replace(UInt64, tuple: [UInt8])
     }

@@ -5,7 +5,7 @@ public struct InMemoryTupleStore: SharedTupleStore {
     public let clock: ClusterClock
 
     /// Creates an empty store.
-    /// - credential: the credential of the store's user, whose name appears in events.
+    /// - Parameter credential: the credential of the store's user, whose name appears in events.
     public init(as credential: Credential = .anonymous) { self.init(holding: StateMachine(), as: credential) }
 
     /// Creates an empty store that uses this clock, even if the clock goes back.

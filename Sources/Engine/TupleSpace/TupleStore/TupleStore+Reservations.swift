@@ -14,7 +14,7 @@ extension TupleStore {
     ///
     /// The tuple returns to its place when the time is up, unless the reservation was completed or extended before. This can be done through any
     /// store, and does not depend on the process that took the tuple.
-    /// - milliseconds: at most `Limits.reservationMilliseconds`.
+    /// - Parameter milliseconds: at most `Limits.reservationMilliseconds`.
     public func reserve(
         _ template: Template, from space: String, timeout: Timeout = .none, for milliseconds: UInt64,
         key: IdempotencyKey? = nil

@@ -1,8 +1,8 @@
 /// Functions for admins. Policies can allow some of them to other users.
 extension TupleStore {
     /// The existing spaces, sorted by the UTF-8 bytes of their names.
-    /// - after: only spaces after this name.
-    /// - limit: 1 to `Limits.pageTuples`.
+    /// - Parameter name: only spaces after this name.
+    /// - Parameter limit: 1 to `Limits.pageTuples`.
     public func spaces(
         after name: String? = nil, limit: Int = Limits.pageTuples, consistency: Consistency = .linearizable
     ) async throws(Failure) -> (spaces: [SpaceSummary], more: Bool, position: Position) {
@@ -12,7 +12,7 @@ extension TupleStore {
     }
 
     /// A space's own policy; nil if it has none.
-    /// - space: nil for the policy of all spaces that have none of their own.
+    /// - Parameter space: nil for the policy of all spaces that have none of their own.
     public func policy(
         of space: String?, consistency: Consistency = .linearizable
     ) async throws(Failure) -> (policy: Policy?, position: Position) {
@@ -22,8 +22,8 @@ extension TupleStore {
         return (policy, position)
     }
 
-    /// - policy: nil removes the policy.
-    /// - space: nil for the policy of all spaces that have none of their own.
+    /// - Parameter policy: nil removes the policy.
+    /// - Parameter space: nil for the policy of all spaces that have none of their own.
     public func setPolicy(_ policy: Policy?, of space: String?) async throws(Failure) -> Position {
         if let space { try SpaceName.validate(space) }
         let (reply, position) = try await perform(.setPolicy(space: space ?? "", policy), key: nil)
@@ -49,7 +49,7 @@ extension TupleStore {
     }
 
     /// How much memory the tuplespace takes, in total and for each of these users.
-    /// - users: at most `Limits.pageTuples`.
+    /// - Parameter users: at most `Limits.pageTuples`.
     public func memory(
         of users: [String] = [], consistency: Consistency = .local
     ) async throws(Failure) -> MemoryReport {
@@ -71,7 +71,7 @@ extension TupleStore {
     }
 
     /// Prevents held tuples from returning to a space. Their holders can still complete their takes.
-    /// - id: only tuples that are older than this one are affected.
+    /// - Parameter id: only tuples that are older than this one are affected.
     /// - Returns: how many tuples were affected.
     public func dropHeld(in space: String, before id: TupleID) async throws(Failure) -> UInt64 {
         let (reply, _) = try await perform(.dropHeld(space: space, before: id), key: nil)
@@ -80,7 +80,7 @@ extension TupleStore {
     }
 
     /// The number of held tuples that may still return to a space.
-    /// - id: only tuples that are older than this one count.
+    /// - Parameter id: only tuples that are older than this one count.
     public func countHeld(in space: String, before id: TupleID) async throws(Failure) -> UInt64 {
         let (reply, _) = try await ask(.held(space: space, before: id), consistency: .linearizable)
         guard case .count(let count) = reply else { throw .unexpected(reply) }

@@ -4,7 +4,7 @@ import ByteCoding
 
 extension StateMachine {
     /// Calls `visit` with the tuples of a space that a caller may read, in the order of their ids.
-    /// - fields: the numbers of fields that these tuples may have.
+    /// - Parameter fields: the numbers of fields that these tuples may have.
     public func forEachTuple(
         in space: String, fields: ClosedRange<Int>, as credential: Credential, _ visit: (TupleID, EncodedFields) -> Void
     ) throws(Failure) {

@@ -1,7 +1,7 @@
 /// The interface through which the microblog and the gateways use a tuplespace, whether it is in this process, in a cluster, or in a test's memory.
 /// Every implementation passes the same conformance tests. All functions throw `Failure` only.
 public protocol TupleStore: Sendable {
-    /// - key: makes the call safe to repeat, after an unknown outcome or at another server. A repetition has no effect and gets the same reply.
+    /// - Parameter key: makes the call safe to repeat, after an unknown outcome or at another server. A repetition has no effect and gets the same reply.
     func write(_ tuple: Tuple, to space: String, key: IdempotencyKey?) async throws(Failure) -> WriteResult
 
     /// Performs another operation that changes tuples but holds none. A transaction may wait. The extension's functions create these operations.
@@ -52,7 +52,7 @@ public protocol SharedTupleStore: TupleStore {
     ) async throws(Failure) -> [StoredTuple?]
 
     /// Calls `visit` with all tuples of a space that this server has now, each still encoded and valid only during the visit.
-    /// - fields: the numbers of fields that these tuples may have.
+    /// - Parameter fields: the numbers of fields that these tuples may have.
     func forEachTuple(
         in space: String, fields: ClosedRange<Int>, as credential: Credential,
         _ visit: (TupleID, EncodedFields) -> Void
@@ -130,7 +130,7 @@ extension TupleStore {
     }
 
     /// Writes a tuple that is removed when its lease ends.
-    /// - lease: milliseconds, at most `Limits.leaseMilliseconds`; nil for no end.
+    /// - Parameter lease: milliseconds, at most `Limits.leaseMilliseconds`; nil for no end.
     public func write(
         _ tuple: Tuple, to space: String, lease: UInt64?, key: IdempotencyKey? = nil
     ) async throws(Failure) -> WriteResult {

@@ -52,7 +52,7 @@ extension Value {
         self = try Value.decode(&reader, depth: 0)
     }
 
-    /// - depth: the number of lists and maps around the value.
+    /// - Parameter depth: the number of lists and maps around the value.
     private static func decode(_ reader: inout ByteReader, depth: Int) throws(MalformedBytes) -> Value {
         let start = reader.offset
         switch try reader.readByte("value") {

@@ -42,7 +42,7 @@ struct Canvas {
         write(label, x: x, y: y + 5, style: style, anchor: "middle")
     }
 
-    /// - y: the baseline of the text. Nil means the current height.
+    /// - Parameter y: the baseline of the text. Nil means the current height.
     mutating func write(_ text: String, x: Int, y: Int? = nil, style: String, anchor: String = "start") {
         elements.append(
             "<text class=\"\(style)\" x=\"\(x)\" y=\"\(y ?? self.y)\" text-anchor=\"\(anchor)\">\(Self.escape(text))</text>"

@@ -61,7 +61,7 @@ struct SpacePerUser: Design {
     private var namingIsUp = true
     private var recoveryIsUp = true
 
-    /// - writers: users that have their own lifeline.
+    /// - Parameter writers: users that have their own lifeline.
     init(users: [User], writers: [User], repairs: Repairs = []) {
         self.users = users
         self.repairs = repairs

@@ -26,7 +26,7 @@ struct Observation {
 package enum Problem: Sendable, Hashable {
     /// A message, and the places that hold it more than once.
     case duplicate(String, at: [String])
-    /// - after: the number of the step after which the places differed. Nil means at the end.
+    /// - Parameter after: the number of the step after which the places differed. Nil means at the end.
     case difference(String, after: Int?)
     case takenTwice(String, by: [String])
     case lost(String)

@@ -37,8 +37,8 @@ struct StarlingServers: Design {
         set { watch.story = newValue }
     }
 
-    /// - seed: the seed of the simulator. It does not change the story.
-    /// - options: for tests, which disable a defence of Starling.
+    /// - Parameter seed: the seed of the simulator. It does not change the story.
+    /// - Parameter options: for tests, which disable a defence of Starling.
     init(users: [User], seed: UInt64 = 1, options: SimulationOptions = SimulationOptions()) {
         self.users = users
         let count = User.allCases.count

@@ -58,7 +58,7 @@ struct LogImage {
         return index <= snapshot.index
     }
 
-    /// - stamps: the stamped entries of the write, in order.
+    /// - Parameter stamps: the stamped entries of the write, in order.
     mutating func apply(_ write: StorageWrite, _ stamps: [StampedEntry]) {
         if let hardState = write.hardState { self.hardState = hardState }
         if let metadata = write.snapshot {

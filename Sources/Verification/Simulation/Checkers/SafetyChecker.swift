@@ -48,7 +48,7 @@ struct SafetyChecker {
     // MARK: - Writes
 
     /// Checks a write that a server passes to its storage.
-    /// - log: the server's log before the write. This function updates it.
+    /// - Parameter log: the server's log before the write. This function updates it.
     mutating func wrote(_ write: StorageWrite, by id: NodeID, leads: Term?, log: inout LogImage) {
         if let hardState = write.hardState, hardState.term < log.hardState.term {
             report("terms never go back", "\(id) writes term \(hardState.term) after \(log.hardState.term)")

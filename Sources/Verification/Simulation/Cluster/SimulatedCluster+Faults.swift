@@ -5,7 +5,7 @@ import Replica
 extension SimulatedCluster {
     // MARK: - For scripts
 
-    /// - loss: what the disk loses. With `.nothing`, only the process dies, and not the machine.
+    /// - Parameter loss: what the disk loses. With `.nothing`, only the process dies, and not the machine.
     package func crash(_ server: Int, loss: SimulatedFileSystem.CrashLoss = .everything) {
         trace.fault(now, "\(name(servers[server])) crashes, loses \(loss)")
         crash(servers[server], loss)

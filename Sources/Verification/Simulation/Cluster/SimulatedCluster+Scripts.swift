@@ -6,7 +6,7 @@ import WriteAheadLog
 /// Functions for tests that control the whole cluster step by step.
 extension SimulatedCluster {
     /// Makes a cluster without random faults and clients. A script adds both.
-    /// - options: only the mutations and the length of the trace are used.
+    /// - Parameter options: only the mutations and the length of the trace are used.
     package static func scripted(
         servers: Int, seed: UInt64 = 1, _ options: SimulationOptions,
         _ adjust: (inout ReplicaSettings) -> Void = { _ in }
@@ -44,7 +44,7 @@ extension SimulatedCluster {
     }
 
     /// Adds a client that does only what the script says, and opens its session.
-    /// - asOperator: works only for the first client.
+    /// - Parameter asOperator: works only for the first client.
     package func addScriptedClient(asOperator: Bool = false) -> SimulatedClient {
         let client = SimulatedClient(
             number: clients.count, random: random.fork(), options: options, isScripted: true, drawsRights: asOperator)

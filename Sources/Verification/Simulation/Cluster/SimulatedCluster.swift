@@ -119,7 +119,7 @@ package final class SimulatedCluster {
 
     // MARK: - The loop
 
-    /// - time: the absolute virtual time in nanoseconds.
+    /// - Parameter time: the absolute virtual time in nanoseconds.
     func plan(_ event: SimulationEvent, at time: UInt64) { queue.plan(event, at: max(time, now)) }
     func plan(_ event: SimulationEvent, after delay: UInt64) { queue.plan(event, at: now + delay) }
 

@@ -47,7 +47,7 @@ enum SimulationEvent {
     enum Ending {
         case down(server: Int)
         case pause(server: Int, life: Int)
-        /// - crashes: nil if only the partition ends. Otherwise, the current leader dies with it, and loses its unsynced data if this is true.
+        /// - Parameter crashes: nil if only the partition ends. Otherwise, the current leader dies with it, and loses its unsynced data if this is true.
         case partition(crashes: Bool?)
         case fullDisk(server: Int)
     }

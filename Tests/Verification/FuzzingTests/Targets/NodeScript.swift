@@ -42,7 +42,7 @@ struct NodeScript {
         committed = index
     }
 
-    /// - examining: whether the invariants are checked, which takes longer than all else.
+    /// - Parameter examining: whether the invariants are checked, which takes longer than all else.
     mutating func run(examining: Bool = true) throws {
         for _ in 0..<Self.steps {
             guard !script.isAtEnd else { return }

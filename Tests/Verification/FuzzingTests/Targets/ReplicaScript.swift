@@ -43,7 +43,7 @@ struct ReplicaScript {
             settings: settings, now: MonotonicTime(nanoseconds: milliseconds * 1_000_000), seed: 3)
     }
 
-    /// - examining: whether the invariants are checked, which takes longer than all else.
+    /// - Parameter examining: whether the invariants are checked, which takes longer than all else.
     mutating func run(examining: Bool = true) throws {
         for _ in 0..<Self.steps {
             guard !script.isAtEnd, replica.effects.fatal == nil else { return }
