@@ -132,7 +132,7 @@ extension ObjectStorage {
             guard let copy = copies[id] else { continue }
             if try await isSound(object, id, copy) {
                 recent.note(object.version, of: id)
-            } else if try await mend(id, copy.file) {
+            } else if try await repairObject(id, copy.file) {
                 log.withLock { $0 }("pictures: the object \(id) was damaged in the object store, and is repaired")
             }
         }
@@ -149,7 +149,7 @@ extension ObjectStorage {
 
     /// Puts a copy of a blob into the bucket.
     /// - Returns: false if the copy cannot be read, or is damaged itself.
-    func mend(_ id: BlobID, _ copy: any OpenBlob) async throws(BlobFailure) -> Bool {
+    func repairObject(_ id: BlobID, _ copy: any OpenBlob) async throws(BlobFailure) -> Bool {
         guard let content = try? await copy.bytes(), BlobID(of: content) == id else { return false }
         recent.note(try await bucket.inBackground.put(id, content), of: id)
         return true
@@ -162,7 +162,7 @@ extension ObjectStorage {
             var copy: (any OpenBlob)? = recent[id]
             if copy == nil { copy = try? await former.open(id) }
             // If a blob cannot be read now, the others still move.
-            guard let copy, try await mend(id, copy) else { continue }
+            guard let copy, try await repairObject(id, copy) else { continue }
             former.release(id)
             left.remove(id)
         }

@@ -181,7 +181,7 @@ public final class ObjectStorage: BlobStore {
     /// Replaces an object in the bucket that is missing or damaged.
     private func putBack(_ id: BlobID, _ file: any OpenBlob) {
         guard references.withLock({ $0?.contains(id) }) == true else { return }
-        Task { _ = try? await mend(id, file) }
+        Task { _ = try? await repairObject(id, file) }
     }
 
     // MARK: - Problems

@@ -32,7 +32,7 @@ class Player:
         self.number = 0
         self.answers = {}
         # The tuples of each subscription, in the order in which they came.
-        self.told = {}
+        self.events = {}
         # The names of the jobs that it has begun.
         self.begun = []
         threading.Thread(target=self.listen, daemon=True).start()
@@ -41,7 +41,7 @@ class Player:
         for line in self.process.stdout:
             said = json.loads(line)
             if said.get("kind") == "write":
-                self.told.setdefault(said["subscription"], []).append(said["tuple"])
+                self.events.setdefault(said["subscription"], []).append(said["tuple"])
             elif "begun" in said:
                 self.begun.append(said["begun"])
             elif "subscription" in said:

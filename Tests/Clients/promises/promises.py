@@ -130,9 +130,9 @@ class Promises(Promise):
         dying.result()
         writer.ask("write", space=self.place, tuple=["news", "end"])
         deadline = time.monotonic() + FORGOTTEN
-        while reader.told.get(handle, [None])[-1] != ["news", "end"] and time.monotonic() < deadline:
+        while reader.events.get(handle, [None])[-1] != ["news", "end"] and time.monotonic() < deadline:
             time.sleep(0.05)
-        self.assertEqual(reader.told.get(handle), [*(["news", number] for number in range(count)), ["news", "end"]])
+        self.assertEqual(reader.events.get(handle), [*(["news", number] for number in range(count)), ["news", "end"]])
 
     def test_a_missing_or_wrong_token_is_named_at_once(self):
         self.cluster.command("admin", "policy", "set", self.place, '{"write":"signed-in","read":"signed-in","take":"signed-in"}')

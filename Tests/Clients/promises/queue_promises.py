@@ -65,7 +65,7 @@ class QueuePromises(Promise):
             works[self.other] = self.other.later("work", queue=self.place, attempts=5)
             self.assertNotIn(None, [self.one.ask("result", queue=self.place, job=id, timeout=FORGOTTEN) for id in ids])
         if cable:
-            cable.mend()
+            cable.repair()
         # A worker that returns finds that its job is already done.
         for worker in works:
             worker.ask("stop", queue=self.place)

@@ -75,7 +75,7 @@ class Cable:
             with contextlib.suppress(OSError):
                 target.shutdown(socket.SHUT_WR)
 
-    def mend(self):
+    def repair(self):
         """New connections work again, and old ones break."""
         self.is_cut = False
         self.break_off()

@@ -14,7 +14,7 @@ import Testing
         }
 
         /// The supervisor's actions for an input, without its log messages.
-        mutating func deeds(_ input: Supervisor.Input, after seconds: Double = 0) -> [Supervisor.Action] {
+        mutating func commands(_ input: Supervisor.Input, after seconds: Double = 0) -> [Supervisor.Action] {
             step(input, after: seconds).filter { if case .say = $0 { false } else { true } }
         }
 
@@ -22,7 +22,7 @@ import Testing
         mutating func wait(atMost seconds: Double = 1_000) -> (actions: [Supervisor.Action], after: Double) {
             let began = now
             while now - began < seconds {
-                let actions = deeds(.tick, after: 0.1)
+                let actions = commands(.tick, after: 0.1)
                 if !actions.isEmpty { return (actions, now - began) }
             }
             return ([], seconds)
@@ -41,7 +41,7 @@ import Testing
     @Test("A server that exits is started again, each time after twice as long, up to the longest") func growingDelays()
     {
         var watched = Watched()
-        #expect(watched.deeds(.begin) == [.start])
+        #expect(watched.commands(.begin) == [.start])
         var delays: [Double] = []
         for number in 1...8 {
             let actions = watched.step(.exited(.signal(9)), after: 1)
@@ -64,10 +64,10 @@ import Testing
     @Test("A restart stops the server first, and a second request changes nothing") func beginsAnew() {
         var watched = Watched()
         watched.serve()
-        #expect(watched.deeds(.restart) == [.terminate])
-        #expect(watched.deeds(.restart).isEmpty && !watched.supervisor.isServing)
-        #expect(watched.deeds(.exited(.code(0))).isEmpty)
-        #expect(watched.deeds(.restart).isEmpty, "it waits to be started as it is")
+        #expect(watched.commands(.restart) == [.terminate])
+        #expect(watched.commands(.restart).isEmpty && !watched.supervisor.isServing)
+        #expect(watched.commands(.exited(.code(0))).isEmpty)
+        #expect(watched.commands(.restart).isEmpty, "it waits to be started as it is")
         #expect(watched.wait().actions == [.start])
     }
 
@@ -79,16 +79,16 @@ import Testing
             _ = watched.wait()
             _ = watched.step(.answered)
         }
-        for _ in 0..<30 { #expect(watched.deeds(.answered, after: 2).isEmpty) }
+        for _ in 0..<30 { #expect(watched.commands(.answered, after: 2).isEmpty) }
         #expect(Self.said(watched.step(.exited(.code(1)))).contains("in 500 ms"))
     }
 
     @Test("One that runs and stops answering is ended, then killed, then started again") func hangs() {
         var watched = Watched()
         watched.serve()
-        for _ in 0..<10 { #expect(watched.wait(atMost: 9).actions.isEmpty && watched.deeds(.answered).isEmpty) }
+        for _ in 0..<10 { #expect(watched.wait(atMost: 9).actions.isEmpty && watched.commands(.answered).isEmpty) }
         // Other signs of progress no longer count.
-        #expect(watched.deeds(.progressed, after: 5).isEmpty)
+        #expect(watched.commands(.progressed, after: 5).isEmpty)
         let (ended, silence) = watched.wait()
         #expect(ended == [.terminate] && silence > 4.9 && silence < 5.2)
         let (killed, after) = watched.wait()
@@ -102,7 +102,7 @@ import Testing
     func loading() {
         var watched = Watched()
         _ = watched.step(.begin)
-        for _ in 0..<10 { #expect(watched.wait(atMost: 590).actions.isEmpty && watched.deeds(.progressed).isEmpty) }
+        for _ in 0..<10 { #expect(watched.wait(atMost: 590).actions.isEmpty && watched.commands(.progressed).isEmpty) }
         #expect(Self.said(watched.step(.answered)).contains("serves, "))
         #expect(watched.supervisor.isServing)
         var silent = Watched()
@@ -125,19 +125,19 @@ import Testing
     @Test("When all is to end, a server that runs is ended, one that waits is not started") func stops() {
         var running = Watched()
         running.serve()
-        #expect(running.deeds(.stop) == [.terminate])
-        #expect(running.deeds(.stop).isEmpty)
+        #expect(running.commands(.stop) == [.terminate])
+        #expect(running.commands(.stop).isEmpty)
         #expect(running.wait().actions == [.kill], "it may hang in its end")
-        #expect(running.deeds(.exited(.signal(9))) == [.finished])
+        #expect(running.commands(.exited(.signal(9))) == [.finished])
         var waiting = Watched()
         waiting.serve()
         _ = waiting.step(.exited(.code(1)))
-        #expect(waiting.deeds(.stop) == [.finished])
+        #expect(waiting.commands(.stop) == [.finished])
         #expect(waiting.wait(atMost: 100).actions.isEmpty)
         var hanging = Watched()
         hanging.serve()
         #expect(hanging.wait().actions == [.terminate])
-        #expect(hanging.deeds(.stop).isEmpty)
-        #expect(hanging.deeds(.exited(.code(0))) == [.finished])
+        #expect(hanging.commands(.stop).isEmpty)
+        #expect(hanging.commands(.exited(.code(0))) == [.finished])
     }
 }

@@ -22,7 +22,7 @@ final class TestCluster: Sendable {
     let directory: String
     private let configure: @Sendable (inout ServerConfiguration) -> Void
     private let servers: Mutex<[Server?]>
-    private let told = Mutex<[String]>([])
+    private let logLines = Mutex<[String]>([])
     private let failed = Mutex<[String]>([])
     private let removals = Mutex<[String: LogIndex?]>([:])
     private let adjustments = Mutex<[Int: @Sendable (inout ServerConfiguration) -> Void]>([:])
@@ -43,7 +43,7 @@ final class TestCluster: Sendable {
 
     var count: Int { plan.servers.count }
     /// The servers' log lines.
-    var log: [String] { told.withLock { $0 } }
+    var log: [String] { logLines.withLock { $0 } }
     /// Why servers said that they cannot go on.
     var failures: [String] { failed.withLock { $0 } }
     /// Servers that learnt that they were removed, by name, and since when.
@@ -107,7 +107,7 @@ final class TestCluster: Sendable {
         return try await onThread {
             try Server(
                 configuration, statusJSON: { "{\"name\":\"\($0.server)\"}" },
-                log: { _, line in self.told.withLock { $0.append("\(name): \(line)") } },
+                log: { _, line in self.logLines.withLock { $0.append("\(name): \(line)") } },
                 onRemoved: { index in self.removals.withLock { $0[name] = .some(index) } },
                 onFailure: { reason in self.failed.withLock { $0.append("\(name): \(reason)") } })
         }

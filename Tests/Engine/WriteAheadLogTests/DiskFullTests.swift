@@ -204,10 +204,10 @@ struct DiskFullTests {
     @Test(
         "On a copy-on-write disk the reserve is useless, but entries are still refused, and nothing is poisoned or lost",
         arguments: 1...40 as ClosedRange<UInt64>)
-    func writesElsewhere(seed: UInt64) throws {
+    func copyOnWrite(seed: UInt64) throws {
         let server = Server(seed: seed, options: tinyOptions)
         var (log, _, _) = try server.open()
-        server.files.writeElsewhere()
+        server.files.makeCopyOnWrite()
         var chance = SplitMix(seed: seed)
         var (last, state) = (UInt64(0), HardState())
         for round in 1...8 as ClosedRange<UInt64> {
@@ -244,7 +244,7 @@ struct DiskFullTests {
         let (log, _, _) = try server.open()
         try log.append([write([entry(1), entry(2)])])
         server.files.crash(.nothing)
-        server.files.writeElsewhere()
+        server.files.makeCopyOnWrite()
         server.files.setCapacity(server.files.usedBytes)
         for _ in 0..<3 { #expect(isDiskFull { _ = try server.open() }) }
         server.files.setCapacity(.max)

@@ -136,13 +136,13 @@ public struct BlobKeeper<Files: FileSystem>: Sendable {
     /// Runs an operation for one blob that is being received. A failure concerns no other blob.
     @discardableResult
     private mutating func attempt<Value>(
-        _ deed: String, _ id: BlobID, _ body: (inout BlobDirectory<Files>) throws(FileSystemError) -> Value
+        _ action: String, _ id: BlobID, _ body: (inout BlobDirectory<Files>) throws(FileSystemError) -> Value
     ) -> Value? {
         do throws(FileSystemError) {
             return try body(&directory)
         } catch {
             // If the file is missing, an earlier piece could not be written, and that was reported.
-            if !error.isNoSpace, error.code != .notFound { onNotice("a blob could not be \(deed): \(error)") }
+            if !error.isNoSpace, error.code != .notFound { onNotice("a blob could not be \(action): \(error)") }
             exchange.failed(id, BlobFailure(error))
             return nil
         }

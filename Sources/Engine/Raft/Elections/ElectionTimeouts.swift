@@ -59,10 +59,10 @@ struct KnownPeers: Sendable {
 /// Dissertation 9.4 and 10.1 explain why it should be about ten times the time that a broadcast takes.
 struct Timing: Sendable {
     /// The least election timeout from the present or the last leader; nil for the one in the settings.
-    var told: UInt64?
-    /// When the present leader sent `told`, by its own clock.
-    var toldAt: UInt64 = 0
-    /// The least election timeout that the followers know for certain: heartbeats keep pace with it. At most `told`.
+    var announced: UInt64?
+    /// When the present leader sent `announced`, by its own clock.
+    var announcedAt: UInt64 = 0
+    /// The least election timeout that the followers know for certain: heartbeats keep pace with it. At most `announced`.
     var pace: UInt64 = 0
     /// A longer timeout that the followers are being told, and the time from which on they all know it.
     var slowing: (pace: UInt64, at: MonotonicTime)?
@@ -92,14 +92,14 @@ struct Timing: Sendable {
 
 extension Node {
     /// The minimum time without a leader before any server stands for election. Until then, a leader that was heard counts as alive.
-    public var leastElectionTimeout: UInt64 { timing.told ?? settings.electionTimeoutMilliseconds.lowerBound }
+    public var leastElectionTimeout: UInt64 { timing.announced ?? settings.electionTimeoutMilliseconds.lowerBound }
 
     /// The least election timeout in nanoseconds.
     var minimumElectionTimeout: UInt64 { leastElectionTimeout * 1_000_000 }
 
     /// The time after which every server doubts a leader that it does not hear.
     var longestElectionTimeout: UInt64 {
-        timing.told.map { $0 * 2 } ?? settings.electionTimeoutMilliseconds.upperBound
+        timing.announced.map { $0 * 2 } ?? settings.electionTimeoutMilliseconds.upperBound
     }
 
     /// The range of this server's own election timeouts. A candidate must not start over before answers can arrive. Otherwise nobody could win an
@@ -148,7 +148,7 @@ extension Node {
     /// Adopts the leader's timeout, within this server's own bounds.
     mutating func learnTimeout(_ milliseconds: UInt32) {
         guard let bounds = settings.adaptiveTimeoutMilliseconds else { return }
-        timing.told =
+        timing.announced =
             milliseconds == 0 ? nil : min(max(UInt64(milliseconds), bounds.lowerBound), bounds.upperBound)
     }
 
@@ -160,10 +160,11 @@ extension Node {
     }
 
     /// Whether nobody has asked this leader for anything lately.
-    var isAtRest: Bool { timing.told != nil && now.since(timing.usedAt) >= Timing.restMilliseconds * 1_000_000 }
+    var isAtRest: Bool { timing.announced != nil && now.since(timing.usedAt) >= Timing.restMilliseconds * 1_000_000 }
 
     var heartbeatInterval: UInt64 {
-        var interval = timing.told == nil ? settings.heartbeatMilliseconds : timing.pace / Timing.heartbeatsInTimeout
+        var interval =
+            timing.announced == nil ? settings.heartbeatMilliseconds : timing.pace / Timing.heartbeatsInTimeout
         if isAtRest {
             interval = max(interval, min(2 * interval, Timing.restingInterval))
         }
@@ -191,14 +192,14 @@ extension Node {
         let present = leastElectionTimeout
         if let needed = measuredTimeout(bounds) {
             if needed > present {
-                timing.told = min(needed * 5 / 4, bounds.upperBound)
-            } else if timing.told == nil || needed < present * 3 / 4 {
-                timing.told = needed
+                timing.announced = min(needed * 5 / 4, bounds.upperBound)
+            } else if timing.announced == nil || needed < present * 3 / 4 {
+                timing.announced = needed
             }
         }
         if isAtRest { timing.restsUntil = now.advanced(byMilliseconds: Timing.restMilliseconds) }
-        if now < timing.restsUntil, let told = timing.told {
-            timing.told = max(told, min(Timing.restingTimeout, limits.upperBound))
+        if now < timing.restsUntil, let announced = timing.announced {
+            timing.announced = max(announced, min(Timing.restingTimeout, limits.upperBound))
         }
         if leastElectionTimeout < present {
             // Silence that was harmless under the longer timeout must not depose this leader at once.
@@ -213,18 +214,18 @@ extension Node {
     /// Makes heartbeats less frequent only once the followers know the longer timeout: after telling them as often as they may miss heartbeats.
     /// Heartbeats become more frequent at once.
     private mutating func keepPace() {
-        let told = leastElectionTimeout
-        if told <= timing.pace || settings.mutations.contains(.paceGrowsAtOnce) {
-            timing.pace = told
+        let announced = leastElectionTimeout
+        if announced <= timing.pace || settings.mutations.contains(.paceGrowsAtOnce) {
+            timing.pace = announced
             timing.slowing = nil
             return
         }
         if let slowing = timing.slowing, now >= slowing.at {
-            timing.pace = min(slowing.pace, told)
+            timing.pace = min(slowing.pace, announced)
             timing.slowing = nil
         }
-        if timing.slowing == nil, told > timing.pace {
-            timing.slowing = (told, now.advanced(byMilliseconds: max(timing.pace, heartbeatInterval * 6)))
+        if timing.slowing == nil, announced > timing.pace {
+            timing.slowing = (announced, now.advanced(byMilliseconds: max(timing.pace, heartbeatInterval * 6)))
         }
     }
 

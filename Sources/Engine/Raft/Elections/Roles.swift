@@ -5,7 +5,7 @@ extension Node {
         if newTerm > term {
             durability.dropDelayed()  // promises of the old term are void
             hardState = HardState(term: newTerm, vote: nil)
-            timing.toldAt = 0
+            timing.announcedAt = 0
             effects.roleChanged = true
             writeHardState(into: &effects)  // first: later messages have the new term
             become(.follower, leader: newLeader, into: &effects)
@@ -24,7 +24,7 @@ extension Node {
             leader = newLeader
             leaderIsUnreachable = false
             answeredRound = 0
-            timing.toldAt = 0
+            timing.announcedAt = 0
             announced = .zero
             failForwardedReads(into: &effects)
         }

@@ -140,7 +140,7 @@ extension Node {
 
     /// The interval for repeating a request. It is that of heartbeats, so that an answer can arrive before the next request.
     private var questionInterval: UInt64 {
-        timing.told.map { $0 / Timing.heartbeatsInTimeout } ?? settings.heartbeatMilliseconds
+        timing.announced.map { $0 / Timing.heartbeatsInTimeout } ?? settings.heartbeatMilliseconds
     }
 
     /// Repeats a request, which may have been lost, and gives it up in the end.

@@ -7,8 +7,8 @@ extension Node {
         leaderContact = now
         stickToLeader()
         // A request that waited behind entries has an outdated timeout, which may be too short for the leader's present heartbeats.
-        if request.sentAt == 0 || request.sentAt >= timing.toldAt {
-            timing.toldAt = max(timing.toldAt, request.sentAt)
+        if request.sentAt == 0 || request.sentAt >= timing.announcedAt {
+            timing.announcedAt = max(timing.announcedAt, request.sentAt)
             learnTimeout(request.electionTimeoutMilliseconds)
         }
         resetElectionDeadline()

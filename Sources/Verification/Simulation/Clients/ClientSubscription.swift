@@ -24,7 +24,7 @@ struct ClientSubscription {
     var heardAt: UInt64 = 0
     /// The position at which the subscription began, and all events since.
     var beginning: Position?
-    var told: [Event] = []
+    var received: [Event] = []
 
     init(client: Int, space: String, template: Template?, as credential: Credential) {
         self.client = client
@@ -63,7 +63,7 @@ extension SimulatedClient {
             cluster.now,
             "client \(number) subscribes at \(server) from \(subscription.position.map { "\($0)" } ?? "now")")
         var asked = subscription
-        asked.told.removeAll()
+        asked.received.removeAll()
         cluster.plan(.subscribe(server: server, asked), after: delay)
     }
 
@@ -74,7 +74,7 @@ extension SimulatedClient {
             subscription.heardAt = cluster.now
             subscription.position = batch.position
             if subscription.beginning == nil { subscription.beginning = batch.position }
-            subscription.told += batch.events
+            subscription.received += batch.events
         } else {
             // A batch is missing. A connection delivers everything in order, or breaks.
             subscription.server = nil
@@ -149,10 +149,10 @@ extension SimulatedCluster {
                 let position = subscription.position
             else { continue }
             let last = checker.reference.model.index
-            if !isTold(subscription.told, to: subscription, after: beginning, through: position, latest: last) {
+            if !isTold(subscription.received, to: subscription, after: beginning, through: position, latest: last) {
                 checker.report(
                     "a subscription tells each event once, in order",
-                    "client \(client.number) was told \(subscription.told.map(\.position)) behind \(beginning), up to "
+                    "client \(client.number) was told \(subscription.received.map(\.position)) behind \(beginning), up to "
                         + "\(position)")
             }
         }

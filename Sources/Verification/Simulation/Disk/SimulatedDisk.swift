@@ -21,7 +21,7 @@ struct SimulatedDisk: Sendable {
     /// The error for every attempt to open a file.
     var refusesToOpen: FileSystemError.Code?
     /// Whether overwriting data needs new space.
-    var writesElsewhere = false
+    var isCopyOnWrite = false
     /// The number of changes that succeed before the process ends. Nil means that it does not end.
     var changesUntilEnd: Int?
     var changes = 0
@@ -171,7 +171,7 @@ struct SimulatedDisk: Sendable {
         let growth = Int64(offset) + Int64(bytes.count) - Int64(files[file].cache.count)
         let isFull = FileSystemError("write", path, .noSpace, "the simulated disk is full")
         guard growth <= 0 || UInt64(growth) <= free else { throw isFull }
-        if writesElsewhere, UInt64(bytes.count) > free {
+        if isCopyOnWrite, UInt64(bytes.count) > free {
             // A part of the bytes has found space.
             files[file].write(Array(bytes.prefix(Int(chance.next() % UInt64(bytes.count)))), at: Int(offset))
             throw isFull

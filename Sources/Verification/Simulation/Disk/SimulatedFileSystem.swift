@@ -121,8 +121,8 @@ package final class SimulatedFileSystem: FileSystem {
     }
 
     /// Makes every write need new space, as on ZFS, or on btrfs after a snapshot. This includes overwriting data, even in reserved space.
-    package func writeElsewhere() {
-        disk.withLock { $0.writesElsewhere = true }
+    package func makeCopyOnWrite() {
+        disk.withLock { $0.isCopyOnWrite = true }
     }
 
     /// Changes the maximum size of all files, in bytes. Existing data stays, even if it is larger.
