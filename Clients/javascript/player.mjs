@@ -1,21 +1,21 @@
-// Plays what the suite of promises asks of a client library: Tests/Clients. One JSON object a line, in and out.
+// Runs the requests of the suite in Tests/Clients with this library. Input and output have one JSON object on each line.
 import { createInterface } from "node:readline";
 
 import { connect } from "./index.js";
 import { Pattern } from "./lib/templates.js";
 import { decode, encodeTuple } from "./lib/values.js";
 
-/** Seconds until what a dead player held is free. A busy machine holds up the living, too. */
+/** Seconds until a dead player's tuples are free. This is long, because a busy machine also delays living players. */
 const SESSION = 30;
 const client = await connect({ sessionTimeout: SESSION });
 /** Jobs, locks and elections that this player holds, by their handles and names. */
 const jobs = new Map();
 const locks = new Map();
-/** The queues whose jobs it does. */
+/** The queues whose jobs this player runs. */
 const queues = new Map();
 let handles = 0;
 
-/** Seconds; null is for ever. */
+/** Converts seconds; null means forever. */
 const seconds = (time) => (time === null ? Infinity : time);
 const template = (fields) => fields.map((field) => new Pattern(JSON.stringify(field)));
 const waiting = ({ timeout }) => ({ timeout: seconds(timeout) });
@@ -82,12 +82,12 @@ const actions = {
     },
 };
 
-/** Does a job, which says in JSON what it does. */
+/** Runs a job, whose JSON text describes its behaviour. */
 async function work(text) {
     const { name, dies, computes = 0, waits = 0, fails } = JSON.parse(text);
     say({ begun: name });
     if (dies) process.kill(process.pid, "SIGKILL");
-    // Without letting anything else run.
+    // Block the event loop.
     for (const end = Date.now() + computes * 1000; Date.now() < end; );
     await new Promise((resolve) => setTimeout(resolve, waits * 1000));
     if (fails) throw new Error(name);
@@ -100,7 +100,7 @@ async function follow(subscription, events) {
     for await (const { kind, fields } of events) say({ subscription, kind, tuple: fields });
 }
 
-/** In JSON as the tuplespace has it: handles and counts are numbers, and tuples are arrays. */
+/** Prints an answer in the tuplespace's JSON: handles and counts are numbers, and tuples are arrays. */
 function say(answer) {
     const members = Object.entries(answer).map(([name, value]) => `${JSON.stringify(name)}:${text(value)}`);
     process.stdout.write(`{${members.join()}}\n`);
@@ -112,7 +112,7 @@ function text(value) {
     return JSON.stringify(value ?? null);
 }
 
-/** Integers beyond 2^53 as objects, since `JSON.parse` would round them. */
+/** Rewrites integers beyond 2^53 as objects, because `JSON.parse` would round them. */
 const exact = (line) => line.replace(/("(?:[^"\\]|\\.)*")|(-?\d{16,})(?![\d.eE])/g, (all, string, integer) => string ?? `{"int":"${integer}"}`);
 
 async function answer(line) {

@@ -13,8 +13,8 @@ const BROWSER = ["/usr/bin/chromium", "/usr/bin/google-chrome"].find(existsSync)
 const FILES = new URL("../", import.meta.url);
 
 /**
- * What the page does; `report` sends what came of it.
- * @param settings for `connect`; none: the cluster is behind the page's own address
+ * The test page. Its `report` function sends the results.
+ * @param settings the argument of `connect`; omit it if the cluster is at the page's own address
  */
 const page = (settings) => `<!doctype html><title>Starling</title><script type="module">
     import { any, connect } from "/starling/index.js";
@@ -22,7 +22,7 @@ const page = (settings) => `<!doctype html><title>Starling</title><script type="
     try {
         const client = await connect(${settings ? JSON.stringify(settings) : ""});
         const space = client.space("browser");
-        // More than a browser has connections.
+        // Wait for more tuples than a browser has connections.
         const waiting = Array.from({ length: 8 }, () => space.take([any(Number), any], { timeout: 60 }));
         const events = [];
         const following = (async () => {
@@ -38,7 +38,7 @@ const page = (settings) => `<!doctype html><title>Starling</title><script type="
     }
 </script>`;
 
-/** A site with an app of its own, and perhaps the cluster behind the same address. */
+/** Serves a site with its own app, and optionally proxies the cluster at the same address. */
 function site(demo, settings, reported) {
     return createServer(async (incoming, response) => {
         const { url, method, headers } = incoming;
@@ -71,7 +71,7 @@ async function open(demo, settings) {
             server = site(demo, settings, resolve);
             server.listen(demo.ports + 49, "127.0.0.1", () => {
                 const flags = ["--headless=new", "--no-sandbox", "--disable-gpu", "--no-first-run", "--disable-background-networking", "--disable-component-update"];
-                // One that has just ended may still use its own.
+                // Use a new profile, because a browser that has just exited may still use its own.
                 const folder = `--user-data-dir=${mkdtempSync(join(demo.home, "browser-"))}`;
                 browser = spawn(BROWSER, [...flags, folder, `http://127.0.0.1:${demo.ports + 49}/`], { stdio: "ignore" }).on("error", reject);
                 ended = new Promise((resolve) => browser.on("exit", resolve).on("error", resolve));

@@ -7,7 +7,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { any, between, bind, bound, connect, idOf, prefix } from "../index.js";
 import { Demo } from "./demo.js";
 
-/** What this library promises beside what Tests/Clients asks of all, against three real servers. */
+/** Tests this library's own promises, in addition to those of Tests/Clients, against three real servers. */
 let demo, client;
 before(async () => {
     demo = await Demo.start();
@@ -18,13 +18,13 @@ after(async () => {
     await demo?.end();
 });
 
-/** Waits until a question is answered so. */
+/** Waits until a query returns the expected value. */
 async function becomes(expected, ask) {
     for (const deadline = performance.now() + 60_000; performance.now() < deadline; await sleep(20)) if ((await ask()) === expected) return;
     assert.equal(await ask(), expected);
 }
 
-/** The event, or nothing if it does not come in a minute. */
+/** Resolves to the event, or to undefined if it does not come within a minute. */
 const soon = (target, event) => Promise.race([once(target, event), sleep(60_000, undefined, { ref: false })]);
 
 const withCode = (code, words = "") => (error) => {
@@ -72,7 +72,7 @@ test("a job whose result is refused is not lost", async () => {
     demo.run("admin", "policy", "set", "closed", '{"write":"nobody"}');
     const token = demo.run("admin", "token", "create", "--user", "bob").trim();
     const bob = await connect({ token });
-    // A stranger is refused before the job is gone, and bob after it.
+    // An anonymous client is refused before the job is acknowledged, and bob after that.
     for (const jobs of [client.space("refused"), bob.space("refused")]) {
         await jobs.write("cat.png", null);
         const held = await jobs.hold([any(String), any]);
@@ -106,7 +106,7 @@ test("whoever stops waiting takes nothing", async () => {
     await assert.rejects(space.read(["x"], { signal: AbortSignal.abort() }), { name: "AbortError" });
     await sleep(200);
     await space.write("x");
-    // A busy server that had not heard of it yet gives back what it took.
+    // A busy server that had not learned of the abort yet puts back the tuple that it took.
     await becomes(1, () => space.count(["x"]));
     await sleep(200);
     assert.equal(await space.count(["x"]), 1);
@@ -143,7 +143,7 @@ test("many who change the same at once keep out of one another's way", async () 
     const visit = () => space.update(["visits", any(Number)], ([name, count]) => (tries++, [name, count + 1]));
     await Promise.all(Array.from({ length: 30 }, visit));
     assert.deepEqual(await space.read(["visits", any]), ["visits", 30]);
-    // All at once need some 450.
+    // Without back-off they would need about 450.
     assert.ok(tries < 300, `${tries}`);
 });
 
@@ -168,7 +168,7 @@ test("a queue and a lock use the tuples of the recipes", async () => {
 test("a job that always fails comes again, is given up, and holds up no others", async () => {
     const queue = client.queue("flaky");
     const [bad, good] = [await queue.add("bad"), await queue.add("good")];
-    // Whoever wants no pause between attempts says so.
+    // An aborted signal skips the delay between attempts.
     assert.equal(await queue.fail(await queue.take(), "no disk", 3, AbortSignal.abort()), true);
     const make = (job) => {
         if (job === "bad") throw new Error("no network");
@@ -212,7 +212,7 @@ test("whoever has lost a job hears of it", async () => {
     const jobs = session.space("lost jobs");
     await jobs.write("job");
     const held = await jobs.hold(["job"]);
-    // As if the cluster had not heard of it.
+    // End the session, as if it had timed out.
     await fetch(`${demo.address(1)}/v1/sessions/${session.store.session.id}`, { method: "DELETE" });
     await soon(held.signal, "abort");
     assert.equal(held.signal.reason?.code, "session-expired");
@@ -240,7 +240,7 @@ test("work and news go on when a server dies", async () => {
     assert.deepEqual(seen, [0, 1, 2, 3, 4]);
     demo.say("start a");
     await space.write(5);
-    // Whoever comes later goes on there.
+    // A later subscriber resumes at the position.
     for await (const { kind, fields } of space.events([any], { from: position })) {
         if (kind !== "write") continue;
         assert.deepEqual(fields, [5]);

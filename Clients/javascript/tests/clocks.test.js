@@ -6,7 +6,7 @@ import { later, now, since } from "../lib/clock.js";
 import { HeldJob } from "../lib/held-job.js";
 import { Lease } from "../lib/lease.js";
 
-/** Time is what the tests say: by the clock that people set, and by the steady one. */
+/** Lets the tests control both the wall clock and the monotonic clock. */
 function clocks(use) {
     const time = { date: 1e12, steady: 1e6 };
     const [date, steady] = [mock.method(Date, "now", () => time.date), mock.method(process.hrtime, "bigint", () => BigInt(time.steady) * 1_000_000n)];
@@ -23,7 +23,7 @@ const lease = () => new Lease(10, now(), { path: "", gone: "gone" }, () => new E
 test("a machine's sleep counts, and a clock that is set back does no harm", () =>
     clocks((time) => {
         const began = now();
-        // Asleep: on Linux the steady clock stands still.
+        // The machine sleeps. On Linux the monotonic clock stops meanwhile.
         time.date += 5000;
         assert.equal(since(began), 5);
         time.date -= 3_600_000;
@@ -52,7 +52,7 @@ test("what another thread has renewed or found gone counts at once", () =>
         time.date += 11_000;
         renewed.state.set([time.date, time.steady]);
         assert.equal(renewed.signal.aborted, false);
-        // An older answer that comes late changes nothing.
+        // A late response to an older request changes nothing.
         renewed.renewed({ date: time.date - 11_000, steady: time.steady });
         assert.equal(renewed.signal.aborted, false);
         gone.state.set([time.date, time.steady, 1]);

@@ -7,12 +7,12 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 const PROGRAM = process.env.STARLING ?? "starling";
-/** Ports of a demo: the servers' own, and 20 and 40 above them. */
+/** The number of ports that a demo needs: the servers' own, and those 20 and 40 above them. */
 const PORTS = 50;
-/** Milliseconds, on a busy machine. */
+/** The milliseconds that a start may take on a busy machine. */
 const STARTING = 180_000;
 
-/** `starling demo` with a home of its own, which this process has, too: so clients find it as they would find anybody's. */
+/** Runs `starling demo` in a temporary home. This process uses the same home, so clients find the demo in the usual way. */
 export class Demo {
     home = mkdtempSync(join(tmpdir(), "starling-javascript-"));
     log = "";
@@ -24,7 +24,7 @@ export class Demo {
         demo.ports = await freePorts();
         demo.process = spawn(PROGRAM, ["demo", "--no-load", "--port-base", `${demo.ports}`], { stdio: ["pipe", "pipe", "pipe"] });
         for (const stream of [demo.process.stdout, demo.process.stderr]) stream.on("data", (text) => (demo.log += text));
-        // It saves how to reach it once all of its servers are ready.
+        // The demo saves its context once all of its servers are ready.
         for (const deadline = performance.now() + STARTING; !existsSync(join(demo.home, ".config/starling/context.json")); await sleep(50)) {
             if (!demo.#hasEnded && performance.now() < deadline) continue;
             await demo.end();
@@ -33,7 +33,7 @@ export class Demo {
         return demo;
     }
 
-    /** HTTP address of a server, from 0. */
+    /** Returns the HTTP address of the server with this index. */
     address(number) {
         return `http://127.0.0.1:${this.ports + 40 + number}`;
     }
@@ -42,12 +42,12 @@ export class Demo {
         return JSON.parse(readFileSync(join(this.home, ".config/starling/context.json"), "utf8"));
     }
 
-    /** What a person types. */
+    /** Types a line into the demo. */
     say(line) {
         this.process.stdin.write(`${line}\n`);
     }
 
-    /** What a command prints. */
+    /** Runs a command, and returns its output. */
     run(...command) {
         const { status, stdout, stderr } = spawnSync(PROGRAM, command, { encoding: "utf8" });
         if (status !== 0) throw new Error(`starling ${command.join(" ")}: ${stderr}`);
@@ -67,7 +67,7 @@ export class Demo {
 }
 
 async function freePorts() {
-    // Files of tests may run at the same time, each in a process of its own: so they begin at different places.
+    // Test files may run in parallel processes, so each starts at different ports.
     const first = Number(process.env.FIRST_PORT ?? 20_000 + PORTS * (process.pid % 220));
     for (let base = first; base < first + 1000; base += PORTS) {
         const free = await Promise.all([0, 1, 2, 20, 21, 22, 40, 41, 42, 49].map((place) => isFree(base + place)));

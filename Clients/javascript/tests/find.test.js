@@ -7,7 +7,7 @@ import { after, afterEach, before, test } from "node:test";
 import { connect } from "../index.js";
 import { Demo } from "./demo.js";
 
-/** Where the client looks for a cluster, and what it says when something is missing. */
+/** Tests where the client looks for a cluster, and its messages when something is missing. */
 let demo;
 before(async () => (demo = await Demo.start()));
 after(() => demo?.end());
@@ -32,7 +32,7 @@ async function works(settings) {
 }
 
 async function fails(settings, code, ...words) {
-    // So that a time-out is not taken for an error that is told at once.
+    // A long timeout distinguishes an immediate error from one that comes after retries.
     process.env.STARLING_REQUEST_TIMEOUT ??= "180";
     const started = performance.now();
     await assert.rejects(connect(settings), (error) => {
@@ -100,7 +100,7 @@ test("a token is shown, and its lack is said", async () => {
         await write();
         await write(demo.address(1));
         Reflect.deleteProperty(process.env, "STARLING_TOKEN");
-        // As `starling login` saves it: a token is good at one cluster only.
+        // Save a login as `starling login` does. Its token is valid for one cluster only.
         const context = { "context.json": JSON.stringify(demo.context) };
         const login = (servers) => JSON.stringify({ name: "root", token: admin, servers });
         config("login", { ...context, "login.json": login(demo.context.servers.join()) });

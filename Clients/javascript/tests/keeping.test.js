@@ -6,7 +6,7 @@ import { after, before, test } from "node:test";
 import { connect } from "../index.js";
 import { Demo } from "./demo.js";
 
-/** What a program holds stays its own while it computes, and is known to be lost when it is. */
+/** A program keeps its tuples and locks while it computes, and notices when it has lost them. */
 let demo, client;
 before(async () => {
     demo = await Demo.start();
@@ -17,7 +17,7 @@ after(async () => {
     await demo?.end();
 });
 
-/** Computes without a pause: no timer and no answer gets its turn. */
+/** Blocks the event loop, so that no timer or response is processed. */
 function compute(seconds) {
     for (const end = performance.now() + seconds * 1000; performance.now() < end; );
 }
@@ -57,7 +57,7 @@ test("a stopped program has lost its job and lock when it goes on", async () => 
         const lock = client.lock("stopped", { lease: 1 });
         await lock.acquire();
         const job = await client.space("stopped jobs").hold(["job"]);
-        // It looks at every moment, so also at the first one after it was stopped.
+        // Check continuously, so that the first moment after the process was stopped is covered, too.
         for (let last = Date.now(), told = false; ; ) {
             const time = Date.now();
             const wasStopped = time - last > 1500;
@@ -72,7 +72,7 @@ test("a stopped program has lost its job and lock when it goes on", async () => 
     stopped.stdout.on("data", (text) => (said += text));
     await once(stopped.stdout, "data");
     stopped.kill("SIGSTOP");
-    // It is free although its program lives, for nothing of that gives signs of life any more.
+    // The lock is free although its program exists, because the stopped process sends no heartbeats.
     assert.notEqual(await client.lock("stopped").acquire({ timeout: 30 }), null);
     assert.deepEqual(await client.space("stopped jobs").take(["job"], { timeout: 30 }), ["job"]);
     setTimeout(() => stopped.kill("SIGCONT"), 500);

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { any, connect } from "../index.js";
 import { Demo } from "./demo.js";
 
-/** Nothing stays hidden or held that nobody works on, whenever somebody stops waiting for it. */
+/** Aborting a call at any moment leaves no tuple hidden and no lock held. */
 let demo, client;
 before(async () => {
     demo = await Demo.start();
@@ -17,7 +17,7 @@ after(async () => {
     await demo?.end();
 });
 
-/** Which attempt a request belongs to. */
+/** The attempt that a request belongs to. */
 const attempt = new AsyncLocalStorage();
 const send = globalThis.fetch;
 globalThis.fetch = async (...request) => {
@@ -31,16 +31,16 @@ globalThis.fetch = async (...request) => {
     }
 };
 
-/** Milliseconds for which a program hears nothing of the cluster: longer than it tries. */
+/** The milliseconds for which the cluster is unreachable. This is longer than the client's timeout. */
 const AWAY = 500;
 
-/** Steps between two requests, at each of which something may be awaited. */
+/** The maximum number of `await` steps between two requests. */
 const STEPS = 32;
 
 /**
- * Begins something again and again, and aborts it each time a step later: at the beginning and end of each request, and at each `await` behind that.
- * @param begin gets a signal
- * @param end undoes what it got all the same
+ * Starts a call repeatedly, and aborts it one step later each time: at the start and end of each request, and at each `await` after that.
+ * @param begin starts the call with a signal
+ * @param end releases anything that the call got despite the abort
  */
 async function abortEverywhere(begin, end) {
     let aborted = 0;
@@ -67,7 +67,7 @@ async function abortEverywhere(begin, end) {
     assert.ok(aborted > STEPS, `${aborted}`);
 }
 
-/** A count that has to come soon, and to stay. */
+/** Expects that a count soon reaches the value, and stays there. */
 async function settles(expected, count) {
     for (const deadline = performance.now() + 20_000; performance.now() < deadline && (await count()) !== expected; ) await sleep(20);
     await sleep(300);
@@ -113,7 +113,7 @@ test("work that is aborted at any moment does each job or gives it back", async 
 });
 
 test("a cluster that is away at any moment leaves no job hidden and no lock held, though the program lives", async () => {
-    // Its sessions are kept by a thread that has a connection of its own: so they would live for ever.
+    // A thread with its own connection keeps the sessions alive, so they would never expire.
     const hasty = await connect({ requestTimeout: 0.2, sessionTimeout: 2 });
     const queue = hasty.queue("away");
     let number = 0;

@@ -7,7 +7,7 @@ import { after, before, test } from "node:test";
 import { any, connect } from "../index.js";
 import { Demo } from "./demo.js";
 
-/** Every job ends, and holds up no other. */
+/** Every job ends, and blocks no other. */
 let demo, client;
 before(async () => {
     demo = await Demo.start();
@@ -18,7 +18,7 @@ after(async () => {
     await demo?.end();
 });
 
-/** Another program with a client and the queue of this name; what it says, and how it ends. */
+/** Starts another program with a client and this queue. Returns its output and its exit. */
 function program(queue, code) {
     const start = `import { connect } from ${JSON.stringify(new URL("../index.js", import.meta.url))};
         const client = await connect({ sessionTimeout: 1 });
@@ -29,7 +29,7 @@ function program(queue, code) {
     return { child, begun: once(child.stdout, "data"), ended: once(child, "exit") };
 }
 
-/** What is left of a queue's jobs beside results and failures. */
+/** Returns the remaining tuples of a queue's jobs, apart from results and failures. */
 async function traces(name) {
     const templates = { jobs: [["job", any], ["job", any, any, any]], running: [[any, any, any, any]], control: [["unique", any, any]] };
     const counts = Object.entries(templates).flatMap(([part, all]) => all.map((template) => client.space(`${name} ${part}`).count(template)));
@@ -126,7 +126,7 @@ test("a job that is retried has its options again", async () => {
     assert.equal(await queue.add("other", { unique: "key" }), again);
     assert.equal(await queue.work((job) => job, { timeout: 0 }), 1);
     assert.equal(await queue.result(again), "job");
-    // The second job of the chain is given up, too. Its result still has the id of the first one.
+    // The second job of the chain fails, too. Its result still has the id of the first one.
     await giveUp(second);
     await second.retry((await second.failed())[0].id);
     assert.equal(await second.work((job) => `${job}!`, { timeout: 0 }), 1);
@@ -158,7 +158,7 @@ test("programs of earlier releases know no options of jobs that were given up", 
     // They retry a job by its text, and leave its options.
     await failed.take([`${id}`, any, any]);
     assert.equal(await queue.retry(id), null);
-    // They give up a job without writing its options.
+    // They mark a job as failed without writing its options.
     await failed.write("7", "old", "error");
     await queue.retry(7n);
     assert.deepEqual((await queue.take({ timeout: 0 })).fields, ["job", "old"]);
@@ -219,7 +219,7 @@ test("a worker that is told to end finishes its job and takes no other", async (
     worker.child.kill("SIGTERM");
     assert.deepEqual(await worker.ended, [null, "SIGTERM"]);
     assert.equal(await queue.result(first), "first");
-    // No session has to end before the next worker gets it.
+    // The next worker gets the job without waiting for a session to end.
     assert.deepEqual((await queue.take({ timeout: 0 })).fields, ["job", "second"]);
 });
 
@@ -263,7 +263,7 @@ test("a schedule adds its job when it is due, once for all that was missed", asy
     assert.equal((await queue.schedules())[0].id, id);
     assert.deepEqual(schedule, { name: "report", cron: "0 7 * * mon-fri", zone: "Europe/Berlin", job: "weather", options: { attempts: 2, priority: "high" } });
     await assert.rejects(queue.schedule("never", "0 0 30 2 *", "job"), { code: "malformed", message: /never occurs/ });
-    // As the cluster shows it in time; and one of a schedule that was replaced.
+    // Write a tick that is due, and one of a schedule that was replaced.
     await jobs.write("tick", id, Date.now() - 10 * 86_400_000);
     await jobs.write("tick", id - 1n, Date.now());
     assert.equal(await queue.work((job) => job, { timeout: 0.2 }), 1);

@@ -10,7 +10,7 @@ import { Events } from "../lib/events.js";
 import { Lease } from "../lib/lease.js";
 import { Servers } from "../lib/servers.js";
 
-/** How requests go from server to server, with servers that misbehave on purpose. */
+/** Tests how requests fail over between servers that misbehave on purpose. */
 const open = [];
 after(() => {
     for (const server of open) {
@@ -82,7 +82,7 @@ test("what is given up ends, also after Node has collected its garbage", async (
         await sleep(200);
         controller.abort(new Error("enough"));
         await assert.rejects(next, { message: "enough" });
-        // A server that stops in the midst of its answer.
+        // A server that stops in the middle of its response.
         assert.deepEqual((await cluster([begins, await good()]).ask("POST", "/v1/x", { attempt: 0.2 })).json, { ok: true });
     } finally {
         clearInterval(collecting);
@@ -144,7 +144,7 @@ test("a server that falls silent is left at once, by whoever waits for long, too
     const servers = cluster([freezes, well]);
     const waiting = servers.ask("POST", "/waits", { wait: 3600 });
     const event = new Events(servers, "/v1/spaces/s", [], { from: "4.0" })[Symbol.asyncIterator]().next();
-    // It lives, so they go on waiting there.
+    // The server is alive, so the requests keep waiting there.
     assert.equal(await Promise.race([waiting, event, sleep(1500)]), undefined);
     isFrozen = true;
     const began = performance.now();

@@ -1,4 +1,4 @@
-// As much of Node as the library uses, so that its types are checked without a package.
+// The parts of Node that the library uses, so that its types can be checked without a package.
 declare const process: {
     env: Record<string, string | undefined>;
     pid: number;

@@ -1,4 +1,4 @@
-// What TypeScript programs get: checked, and never run.
+// Uses the declarations as a TypeScript program would. This file is type-checked, and never run.
 import { connect as made } from "../../lib/client.js";
 import { any, between, connect, type Value } from "starling";
 
@@ -41,6 +41,6 @@ await jobs.read(["resize"], { timeOut: 5 });
 // @ts-expect-error: there is no such priority
 await client.queue("photos").add("a", { priority: "urgent" });
 
-// What is declared is what is there.
+// The declarations must match the implementation.
 const declared: typeof connect = made;
 export { declared };
