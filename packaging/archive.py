@@ -1,4 +1,4 @@
-"""An archive for other Linuxes: it runs from any folder, and brings every library but the C library."""
+"""Builds an archive for other Linux distributions. It runs from any folder, and contains every library except the C library."""
 
 import re
 import shutil
@@ -20,7 +20,7 @@ It runs from any folder. To install it, copy bin, lib and share to /usr/local.
 
 
 def oldest_glibc(folder: Path) -> str:
-    """The version of the C library that all programs and libraries in the folder are content with."""
+    """Returns the oldest version of the C library that all programs and libraries in the folder accept."""
     needed = {
         tuple(int(part) for part in version.split("."))
         for file in folder.iterdir()
@@ -35,7 +35,7 @@ def build(program: Program, out: Path) -> Path:
     tree = out / name
     shutil.rmtree(tree, ignore_errors=True)
     fill(tree, program, libvips.build(), lambda _name, _path: True)
-    # Debian's libraries do not say where their own lie. An RPATH, unlike a RUNPATH, holds for them as well.
+    # Debian's libraries have no search path for their own dependencies. An RPATH, unlike a RUNPATH, also applies to those.
     subprocess.run(["patchelf", "--force-rpath", "--set-rpath", "$ORIGIN", tree / "lib/starling/starling"], check=True)
     glibc = oldest_glibc(tree / "lib/starling")
     (tree / "README.txt").write_text(README.format(version=program.version, machine=machine, glibc=glibc), encoding="utf-8")

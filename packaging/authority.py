@@ -12,7 +12,7 @@ LIFETIME = 180
 
 
 def start_authority(machine: Machine, servers: list[Machine], lifetime: int = LIFETIME) -> None:
-    """The servers trust it, and find it by the name `authority`."""
+    """Starts the authority. The servers trust it, and find it by the name `authority`."""
     place = {"listenAddress": "0.0.0.0:14000", "managementListenAddress": "0.0.0.0:15000", "httpPort": 80, "tlsPort": 443}
     own = {"certificate": "/own.pem", "privateKey": "/own.key", "certificateValidityPeriod": lifetime}
     settings = json.dumps({"pebble": {**place, **own}})

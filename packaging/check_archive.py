@@ -1,4 +1,4 @@
-"""Unpacks the archive in clean roots, where nothing is installed, and runs it there as somebody who may do little."""
+"""Unpacks the archive in clean roots, where nothing is installed, and runs it there as an unprivileged user."""
 
 import subprocess
 from pathlib import Path

@@ -28,7 +28,7 @@ kill $server
 wait $server
 """
 
-# A root of its own with systemd as its first process; nothing of it is seen outside, and it ends with its process.
+# Boots a separate root with systemd as its first process. It is invisible from outside, and ends with its process.
 BOOT = """
 set -e
 mount --make-rprivate /
@@ -83,7 +83,7 @@ def check_documents(root: CleanRoot) -> None:
 
 def use(package: Path, root: CleanRoot) -> None:
     shutil.copyfile(package, root.path / "tmp" / package.name)
-    # With the machine's network: what it depends on comes from Debian.
+    # Use the machine's network, because the dependencies come from Debian.
     apt = ("apt-get", "install", "-y", "--no-install-recommends")
     root.must("apt-get update", "apt-get", "update", online=True)
     root.must("installing systemd", *apt, "iproute2", "systemd", online=True)

@@ -61,7 +61,7 @@ class Stopwatch:
         self.began = self.latest = time.monotonic()
 
     def note(self, step: str) -> None:
-        """Prints how long the step took, which has just ended."""
+        """Prints the duration of the step that has just ended."""
         now = time.monotonic()
         print(f"  {now - self.latest:5.1f} s  {step}", flush=True)
         self.latest = now
@@ -93,7 +93,7 @@ def set_up(authority: Machine, machines: list[Machine]) -> None:
 
 
 def create_accounts(authority: Machine, machines: list[Machine], secret: str) -> None:
-    """Each at another server, by the forms of the pages."""
+    """Creates each account at a different server, with the pages' forms."""
     sign_up(authority, machines[0], "setup", "ada", f"secret={secret}")
     invitation = machines[1].run("starling admin invite").strip()
     sign_up(authority, machines[2], "signup", "bob", f"invitation={invitation}")
@@ -135,7 +135,7 @@ def check_renewal(authority: Machine, machines: list[Machine]) -> None:
 
 
 def check_repetition(machine: Machine, only: str) -> None:
-    """The command works as before while the name leads to another machine, and does not say that it gets what it has."""
+    """Repeating setup works while the name resolves to another machine, and does not announce a certificate that it already has."""
     machine.run(f"sed '/ {NAME}$/d' /etc/hosts > /hosts && echo '{only} {NAME}' >> /hosts && cat /hosts > /etc/hosts")
     said = machine.run("starling setup --yes 2>&1")
     if "getting" in said or "Server b runs" not in said:
@@ -173,7 +173,7 @@ def check_removal(machine: Machine) -> None:
 
 
 def check_lost_data(machine: Machine) -> None:
-    """The first server would else begin a new and empty cluster under the old name."""
+    """Checks a start without data. The first server must not create a new, empty cluster under the old name."""
     machine.run("systemctl stop starling@a && rm -rf /var/lib/starling/a && systemctl start --no-block starling@a")
     machine.wait("[ $(systemctl show starling@a -p NRestarts --value) -ge 2 ]")
     machine.run("! curl -skf https://localhost/livez")

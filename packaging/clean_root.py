@@ -1,4 +1,4 @@
-"""Debian and nothing else, to try there what was made here. Needs root."""
+"""A minimal Debian root, for testing the files of a release. Needs root."""
 
 import shutil
 import subprocess
@@ -12,7 +12,7 @@ SUITES = ("bookworm", "trixie")
 
 
 def base(suite: str) -> Path:
-    """Made once."""
+    """Returns the base root of a Debian suite, and creates it on first use."""
     made = FOLDER / suite
     if not (made / "bin/sh").exists():
         print(f"making a clean root of Debian's {suite}: one or two minutes", flush=True)
@@ -20,7 +20,7 @@ def base(suite: str) -> Path:
         shutil.rmtree(draft, ignore_errors=True)
         draft.parent.mkdir(parents=True, exist_ok=True)
         subprocess.run(["debootstrap", "--variant=minbase", suite, draft], check=True, stdout=subprocess.DEVNULL)
-        # It may leave it mounted.
+        # debootstrap may leave /proc mounted.
         subprocess.run(["umount", draft / "proc"], check=False, capture_output=True)
         draft.rename(made)
     return made
@@ -31,14 +31,14 @@ class CleanRoot:
     path: Path
 
     def run(self, *words: str, online: bool = False) -> subprocess.CompletedProcess[str]:
-        """In the root. Its ports are its own, in a network that reaches nobody, unless it is online."""
+        """Runs a command in the root. Unless `online` is true, it has its own network without a route out."""
         network = [] if online else ["unshare", "--net", "sh", "-c", 'ip link set lo up; exec "$@"', "sh"]
         # The caller's environment variables must not reach the clean root.
         clean = ["env", "-i", "PATH=/usr/sbin:/usr/bin:/sbin:/bin", "HOME=/root", "DEBIAN_FRONTEND=noninteractive"]
         return subprocess.run([*network, "chroot", self.path, *clean, *words], check=False, text=True, capture_output=True)
 
     def must(self, what: str, *words: str, online: bool = False) -> str:
-        """Says what does not work, and how, if the command fails."""
+        """Runs a command. If it fails, reports the step and the command's output."""
         result = self.run(*words, online=online)
         if result.returncode != 0:
             raise SystemExit(f"{self.path.name}: {what} does not work:\n{result.stdout[-4000:]}{result.stderr[-4000:]}")
@@ -51,11 +51,11 @@ class CleanRoot:
 
 @contextmanager
 def clean_root(suite: str) -> Iterator[CleanRoot]:
-    """A copy that goes with the block."""
+    """Yields a copy of the base root, and deletes it after the block."""
     path = FOLDER / f"{suite}.copy"
     shutil.rmtree(path, ignore_errors=True)
     subprocess.run(["cp", "-a", "--reflink=auto", base(suite), path], check=True)
-    # As every system has it: the loader finds out by it where the program lies.
+    # The loader needs /proc to find the program's directory.
     subprocess.run(["mount", "-t", "proc", "proc", path / "proc"], check=True)
     try:
         yield CleanRoot(path)

@@ -28,7 +28,7 @@ def make_base() -> None:
     buildah("commit", "--rm", container, DEBIAN)
 
 
-# The container's own command and its own check, as an engine runs them.
+# The container's command and its health check, as an engine runs them.
 STORY = """
 {command} &
 server=$!

@@ -39,7 +39,7 @@ class Program:
 
 
 def libraries(file: Path) -> dict[str, Path]:
-    """All that a program or library needs, but for the C library."""
+    """Returns all libraries that a program or library needs, except the C library."""
     found = {}
     for line in output("ldd", file).splitlines():
         name, arrow, rest = line.strip().partition(" => ")

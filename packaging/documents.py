@@ -1,4 +1,4 @@
-"""The manual and the examples as they are installed: links lead to what is there, and stay text where nothing is."""
+"""Installs the manual and the examples. Links to installed files are adjusted, and other links become plain text."""
 
 import os
 import re
@@ -6,7 +6,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-# From the checkout, and where it lies beside the manual.
+# Paths in the checkout, and their installed paths relative to the manual.
 PLACES = {
     "docs": "",
     "Examples": "Examples",
@@ -19,7 +19,7 @@ LINK = re.compile(r"(!?)\[([^\]]*)\]\(([^)#\s]+)(#[^)]*)?\)")
 
 
 def installed() -> dict[str, str]:
-    """Files of the checkout, and where they go."""
+    """Returns the files of the checkout, each with its installed path."""
     listed = subprocess.run(["git", "ls-files", *PLACES], capture_output=True, text=True, check=False).stdout.splitlines()
     # An archive of the sources has no git.
     files = listed or [str(file) for place in PLACES for file in [Path(place), *Path(place).rglob("*")] if file.is_file()]
@@ -33,7 +33,7 @@ def installed() -> dict[str, str]:
 
 
 def relinked(text: str, page: str, places: dict[str, str]) -> str:
-    """A page's text with the links that hold where it is installed."""
+    """Returns a page's text, with its links adjusted to the installed paths."""
 
     def replace(link: re.Match[str]) -> str:
         picture, words, target, anchor = link[1], link[2], link[3], link[4] or ""

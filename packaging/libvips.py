@@ -19,14 +19,14 @@ LEFT_OUT = ("deprecated", "examples", "cplusplus", "introspection", "ppm", "anal
 
 
 def run(*words: str | Path, folder: Path = Path()) -> None:
-    """Shows what the command says only if it fails."""
+    """Runs a command, and shows its output only if it fails."""
     result = subprocess.run(words, cwd=folder, check=False, text=True, capture_output=True)
     if result.returncode != 0:
         raise SystemExit(f"{words[0]} fails. Has script/bootstrap package run?\n{result.stdout[-3000:]}{result.stderr[-3000:]}")
 
 
 def ask_for_sources(folder: Path) -> None:
-    """Writes this machine's places of Debian's packages to `folder`, changed so that apt gets source code from them."""
+    """Copies this machine's apt sources to `folder`, changed so that apt gets source code from them."""
     folder.mkdir(parents=True, exist_ok=True)
     for file in [*Path("/etc/apt").glob("sources.list"), *Path("/etc/apt/sources.list.d").glob("*")]:
         text = file.read_text(encoding="utf-8")

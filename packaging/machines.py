@@ -1,4 +1,4 @@
-"""Machines of their own on this one: each has a root, a network card and systemd as its first process. Nothing of them is seen outside."""
+"""Simulated machines. Each has a root, a network card and systemd as its first process, and is invisible from outside."""
 
 import os
 import re
@@ -78,13 +78,13 @@ def install(command: str) -> None:
 
 
 def isolate() -> NoReturn:
-    """Starts this program again, alone with what it starts."""
+    """Restarts this program in its own namespaces."""
     environment = {**os.environ, "STARLING_ISOLATED": "yes"}
     os.execvpe(ISOLATION[0], [*ISOLATION, sys.executable, *sys.argv], environment)
 
 
 def run(*words: str | Path) -> None:
-    """Shows what the command says only if it fails."""
+    """Runs a command, and shows its output only if it fails."""
     result = subprocess.run(words, check=False, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
     if result.returncode != 0:
         sys.exit(f"{words[0]} fails:\n{result.stdout[-3000:]}")
@@ -99,7 +99,7 @@ def make_bridge() -> None:
 
 
 class Machine:
-    """The first is 10.0.0.1."""
+    """A simulated machine. The first has the address 10.0.0.1."""
 
     def __init__(self, name: str, number: int) -> None:
         self.name = name
@@ -111,14 +111,14 @@ class Machine:
         boot = ("bash", "-c", BOOT, "boot", BASE.absolute(), own.absolute())
         self.process = subprocess.Popen([*NAMESPACES, *boot], stdout=subprocess.DEVNULL)
         self.pid = self.first_process()
-        # As this process sees it.
+        # The machine's root, as this process sees it.
         self.root = Path(f"/proc/{self.pid}/root")
         run("ip", "link", "add", f"to-{name}", "type", "veth", "peer", "name", "eth0", "netns", str(self.pid))
         run("ip", "link", "set", f"to-{name}", "master", "bridge", "up")
         self.run(f"ip address add {self.address}/24 dev eth0 && ip link set eth0 up && ip route add default via {NETWORK}.254")
 
     def first_process(self) -> int:
-        """systemd, as this namespace calls it, once it can be asked."""
+        """Waits until systemd answers, and returns its process id in this namespace."""
         children = Path(f"/proc/{self.process.pid}/task/{self.process.pid}/children")
         for _ in range(1200):
             found = children.read_text(encoding="ascii").split()
@@ -155,7 +155,7 @@ class Machine:
 
 
 def expect(machine: Machine, command: str, part: str, code: int = 0) -> str:
-    """Returns the output, which has to contain a part, with errors."""
+    """Runs a command, and returns its output and errors, which must contain `part`."""
     result = machine.attempt(f"{command} 2>&1")
     if result.returncode != code or part not in result.stdout:
         sys.exit(f"{machine.name}: `{command}` ended with {result.returncode}, and not with {code} and {part!r}:\n{result.stdout}")

@@ -1,4 +1,4 @@
-"""Manual pages, one a command, out of what the program says with --help."""
+"""Generates a manual page for each command from the program's help."""
 
 import gzip
 import json
@@ -9,7 +9,7 @@ from typing import Any
 Command = dict[str, Any]
 
 
-# Letters that troff would take for its own.
+# The characters that troff would interpret.
 ESCAPES = str.maketrans({"\\": "\\e", "-": "\\-", "'": "\\(aq", "`": "\\(ga", "^": "\\(ha", "~": "\\(ti"})
 
 
@@ -53,7 +53,7 @@ def usage(argument: Command) -> str:
 
 
 def term(argument: Command) -> str:
-    """The line above an argument's meaning: all of its names, and its value."""
+    """Returns the heading of an argument: all its names, and its value."""
     value = f"\\fI{escaped(argument['valueName'])}\\fR"
     if argument["kind"] == "positional":
         return value
@@ -95,7 +95,7 @@ def page(command: Command, version: str) -> str:
 
 
 def pages(command: Command, version: str) -> dict[str, str]:
-    """File names and texts, of the command and all below it."""
+    """Returns the file names and texts of the pages for a command and all its subcommands."""
     words = [*command.get("superCommands", []), command["commandName"]]
     found = {f"{'-'.join(words)}.1": page(command, version)}
     for each in command.get("subcommands", []):

@@ -26,7 +26,7 @@ def notes() -> str:
 
 
 def check_commit(version: str) -> str:
-    """Returns the commit, which has all that is in the folder, and whose number no other commit has."""
+    """Returns the release's commit. It must contain all changes in the checkout, and no other commit may have its version."""
     if changed := output("git", "status", "--porcelain"):
         raise SystemExit(f"these files are in no commit:\n{changed}Commit or remove them, so that others can build the same.")
     commit = output("git", "rev-parse", "HEAD").strip()

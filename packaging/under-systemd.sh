@@ -18,7 +18,7 @@ until_is() { # UNIT PROPERTY VALUE
 }
 for unit in starling@ starling-up; do
     mkdir -p "/etc/systemd/system/$unit.service.d"
-    # Sooner than in earnest, so that this does not take minutes.
+    # Use a shorter watchdog than in production, so that the check does not take minutes.
     printf '[Service]\nWatchdogSec=4s\nStandardOutput=append:/server.log\nStandardError=append:/server.log\n' \
         > "/etc/systemd/system/$unit.service.d/check.conf"
 done

@@ -87,12 +87,12 @@ def client_file() -> list[tuple[str, bytes]]:
     return [(s["client"], s.get("publicKey", "").encode()) for s in json.loads(file.read_bytes())["servers"]]
 
 class Held:
-    """A taken tuple: ours for good once acknowledged, back in its place if released or if this client dies."""
+    """A taken tuple. It is removed once acknowledged, and put back if it is released or this client dies."""
     def __init__(self, client: "Starling", sequence: int, id: int, tuple: list[Any]) -> None:
         self.client, self.sequence, self.id, self.tuple = client, sequence, id, tuple
     def __enter__(self) -> Self: return self
     def __exit__(self, kind: object, *_: object) -> None: self.release() if kind else self.acknowledge()
-    def acknowledge(self) -> None: self.client.pending.discard(self.sequence)  # the next command tells it, or flush()
+    def acknowledge(self) -> None: self.client.pending.discard(self.sequence)  # sent with the next command, or by flush()
     def release(self) -> None: self.client.command(b"\7" + varint(self.sequence)); self.acknowledge()
 
 class Starling:
@@ -110,11 +110,11 @@ class Starling:
     def __exit__(self, *_: object) -> None:
         try: self.command(b"\2")
         except StarlingError as error:
-            if error.code != "session-expired": raise  # Else it had ended, and the answer was lost.
+            if error.code != "session-expired": raise  # The session had already ended, and the reply was lost.
         self.leave()
 
     def greet(self) -> "zmq.Socket[bytes]":
-        """A new connection to the server whose turn it is, with a hello on its way."""
+        """Opens a connection to the next server, and sends the hello."""
         address, self.key = self.servers[self.turn % len(self.servers)]
         # TCP reconnects if the server acknowledges no data for three seconds.
         options: list[tuple[int, int | bytes]] = [(zmq.LINGER, 0), (zmq.TCP_MAXRT, 3000), (zmq.IPV6, address.startswith("["))]
@@ -162,13 +162,13 @@ class Starling:
         until, latest = (None if wait is None else time.monotonic() + wait + more for more in (2.0, self.patience))
         while until is None or time.monotonic() < until:
             if (frame := self.receive(min(1.0, self.third))) is None:
-                self.socket.send(self.alive)  # Whoever waits lives; and does the server?
+                self.socket.send(self.alive)  # Keep the session alive while waiting, and check that the server is alive, too.
                 if (frame := self.receive(1.0)) is None:
-                    with self.greet() as other:  # If another connection is answered, something long is on its way in this one.
+                    with self.greet() as other:  # If another connection gets an answer, a large message is delaying this one.
                         if not other.poll(1000): return None
                     until = latest and min(time.monotonic() + 2.0, latest)
                     continue
-            if frame.byte() == 255: raise ConnectionError(frame.failure())  # It has begun anew, and wants a hello.
+            if frame.byte() == 255: raise ConnectionError(frame.failure())  # The server has restarted, and needs a hello.
             while not frame.end():
                 got, _, position, payload = frame.varint(), frame.byte(), (frame.varint(), frame.varint()), frame.prefixed()
                 if got == id or (not got and payload[:1] == b"\6" and CODES[payload[1]] in AGAIN): return position, Reader(payload)
@@ -186,14 +186,14 @@ class Starling:
     # The tuplespace. Timeouts and leases are in seconds; None means forever. A pattern is a tuple whose fields may be ANY, or one from
     # starling_statements.py. A missing tuple gives None or False. `after` and `before` are ids.
     def flush(self) -> None: self.command(b"\x08")
-    def keep_alive(self) -> None: self.request(4, struct.pack("<Q", self.session))  # if nothing else goes for session_seconds
+    def keep_alive(self) -> None: self.request(4, struct.pack("<Q", self.session))  # needed after session_seconds without a request
     def write(self, space: str, tuple: Fields, lease: float | None = None) -> int:
         kind = b"\4" + text(space) if lease is None else b"\x0a" + text(space) + varint(int(lease * 1000))
         return self.command(kind + fields(tuple)).skip(1).u64()
     def take(self, space: str, pattern: Fields, timeout: float | None = 0.0) -> Held | None:
         found = self.command(b"\5" + text(space) + duration(timeout) + b"\1" + template(pattern), timeout, holds=True).found()
         return found and Held(self, self.sequence, *found)
-    def take_all(self, space: str, pattern: Fields, limit: int = 100, newest: bool = False) -> list[Found]:  # for good, and as one
+    def take_all(self, space: str, pattern: Fields, limit: int = 100, newest: bool = False) -> list[Found]:  # permanent and atomic
         return self.command(b"\x0d" + text(space) + page(limit, newest) + template(pattern)).tuples()
     def by_id(self, kind: bytes, space: str, id: int, more: bytes = b"") -> Reader:
         return self.command(kind + text(space) + struct.pack("<Q", id) + more)
@@ -206,6 +206,6 @@ class Starling:
                  before: int | None = None) -> list[Found]:
         reply = self.query(b"\2" + text(space) + page(limit, newest, after, before) + template(pattern))
         if reply.data[0] != 12: return reply.tuples()
-        ends = (after, reply.skip(1).u64()) if newest else (reply.skip(1).u64(), before)  # none so far: go on behind
+        ends = (after, reply.skip(1).u64()) if newest else (reply.skip(1).u64(), before)  # no match so far: continue after this id
         return self.read_all(space, pattern, limit, newest, *ends)
     def count(self, space: str, pattern: Fields) -> int: return self.query(b"\3" + text(space) + template(pattern)).skip(1).u64()

@@ -22,7 +22,7 @@ def work(number: int) -> int:
 
 
 def work_off(servers: list[tuple[str, bytes]]) -> None:
-    """Until there has been no job for a second."""
+    """Runs jobs until none has arrived for a second."""
     with Starling(*servers, session_seconds=10) as space:
         while held := space.take("jobs", ["job", ANY], timeout=1.0):
             number = held.tuple[1]
@@ -39,7 +39,7 @@ while True:
         work_off(list(zip(addresses, keys, strict=True)))
         sys.exit()
     except StarlingError as error:
-        # The cluster was gone for too long, and the session with it: whatever we held is back in the queue.
+        # The cluster was unreachable for so long that the session expired. Any held job is back in the queue.
         if error.code not in ("session-expired", "outcome-unknown"):
             raise
         print(error, file=sys.stderr)
