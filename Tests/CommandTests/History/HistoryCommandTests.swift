@@ -13,7 +13,9 @@ import Testing
         var unusable: Int
     }
 
-    @Test("A history is exported in order, imported again without duplicates, and gives the same posts in another cluster")
+    @Test(
+        "A history is exported in order, imported again without duplicates, and gives the same posts in another cluster"
+    )
     func roundTrip() async throws {
         try await withCluster(servers: 1) { cluster in
             for tuple in [

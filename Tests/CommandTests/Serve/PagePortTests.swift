@@ -60,7 +60,9 @@ struct PagePortTests {
         }
     }
 
-    @Test("With TLS, cookies are restricted to this host, browsers are told to keep using TLS, and older versions are refused")
+    @Test(
+        "With TLS, cookies are restricted to this host, browsers are told to keep using TLS, and older versions are refused"
+    )
     func encrypted() async throws {
         let cluster = try await TestCluster(servers: 1)
         defer { cluster.end() }

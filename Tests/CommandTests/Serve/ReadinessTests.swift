@@ -71,7 +71,8 @@ import Testing
         #expect(cluster.members.map(\.trailsBy) == [0, 0, 10])
     }
 
-    @Test("The status shows one leader, even while former leaders have not learned of their replacement") func handover() {
+    @Test("The status shows one leader, even while former leaders have not learned of their replacement")
+    func handover() {
         var cluster = status().cluster
         cluster.members[2].role = .leader
         cluster.compare(leader: NodeID(2))

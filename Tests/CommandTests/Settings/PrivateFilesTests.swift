@@ -105,7 +105,9 @@ struct PrivateFilesTests {
         #expect(try write("old", forSameReaders: false) == 0o600)
     }
 
-    @Test("A file that receives a secret becomes private if a shell made it world-readable; a group keeps its given rights")
+    @Test(
+        "A file that receives a secret becomes private if a shell made it world-readable; a group keeps its given rights"
+    )
     func printed() throws {
         let directory = try TemporaryDirectory()
         let path = try directory.write("", to: "printed")

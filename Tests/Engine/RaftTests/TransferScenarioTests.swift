@@ -4,7 +4,8 @@ import Testing
 /// Handing over leadership (dissertation 3.10).
 @Suite("Scenarios of transfer")
 struct TransferScenarioTests {
-    @Test("A server that did not take over is the last choice for the next transfer, and the first again in another term")
+    @Test(
+        "A server that did not take over is the last choice for the next transfer, and the first again in another term")
     func unwilling() throws {
         var cluster = TestCluster(3)
         cluster.elect(1)

@@ -184,7 +184,9 @@ struct ClusterRequestTests {
         }
     }
 
-    @Test("Without a leader nothing was done, and with a silent one the outcome is unknown; both are reported within the timeout")
+    @Test(
+        "Without a leader nothing was done, and with a silent one the outcome is unknown; both are reported within the timeout"
+    )
     func timeout() {
         var world = World(3) { $0.clusterTimeoutMilliseconds = 3_000 }
         let leader = world.elect()

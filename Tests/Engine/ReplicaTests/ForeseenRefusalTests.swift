@@ -22,7 +22,8 @@ struct ForeseenRefusalTests {
 
     private func lastIndex(_ world: World, _ i: Int) -> LogIndex { world.servers[i].replica.status.last }
 
-    @Test("An anonymous client's forbidden command is refused at any server, and stays out of the log", arguments: [0, 1])
+    @Test(
+        "An anonymous client's forbidden command is refused at any server, and stays out of the log", arguments: [0, 1])
     func strangers(follower: Int) {
         var (world, leader) = world()
         let asked = follower == 0 ? leader : world.followers[0]

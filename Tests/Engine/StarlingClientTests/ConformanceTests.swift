@@ -25,7 +25,8 @@ struct ConformanceTests {
         await client.close()
     }
 
-    @Test("The store conforms even if replies are lost, duplicated and delayed", arguments: TupleStoreConformance.checks)
+    @Test(
+        "The store conforms even if replies are lost, duplicated and delayed", arguments: TupleStoreConformance.checks)
     func conformsUnderFaults(check: TupleStoreConformance.Check) async throws {
         let cluster = try TestCluster(servers: 2)
         defer { cluster.stop() }

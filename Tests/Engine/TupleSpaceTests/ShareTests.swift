@@ -19,7 +19,8 @@ struct ShareTests {
         return test.harness.commit().count { $0.reply == .done }
     }
 
-    @Test("A user who opens as many sessions as possible leaves as many for others, and the servers can always open some")
+    @Test(
+        "A user who opens as many sessions as possible leaves as many for others, and the servers can always open some")
     func sessions() throws {
         var test = test()
         let before = test.machine.sessionCount

@@ -83,7 +83,8 @@ struct ChangingTests {
     }
 
     @Test(
-        "A write or take that is repeated with a key is done once; a different request with that key is refused", arguments: Place.allCases)
+        "A write or take that is repeated with a key is done once; a different request with that key is refused",
+        arguments: Place.allCases)
     func keys(_ place: Place) async throws {
         try await place.withSpace { space in
             let first = try await space.write("order", 17, key: "order-17")
