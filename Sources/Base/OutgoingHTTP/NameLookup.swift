@@ -10,7 +10,7 @@ final class NameLookup: Sendable {
     private let turns = HostTurns(inAll: limit)
     private let ask: @Sendable (String) -> [IPAddress]
 
-    /// - ask: may take any time.
+    /// - Parameter ask: may take any time.
     init(ask: @escaping @Sendable (String) -> [IPAddress] = NameLookup.askSystem) { self.ask = ask }
 
     /// Finds the addresses of a name. If the task is cancelled, it returns at once, without addresses.

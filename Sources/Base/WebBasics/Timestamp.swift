@@ -65,7 +65,7 @@ package enum Timestamp {
     }
 
     /// The pause that an answer asks for in its header `Retry-After`, in seconds or until a date (RFC 9110, 10.2.3).
-    /// - now: seconds since 1970.
+    /// - Parameter now: seconds since 1970.
     package static func pause(retryAfter field: String?, now: UInt64) -> Duration {
         guard let field else { return .zero }
         if let seconds = Int(field) { return .seconds(max(0, seconds)) }

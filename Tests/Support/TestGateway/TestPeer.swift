@@ -108,7 +108,7 @@ final class TestPeer: Sendable {
     // MARK: - Activities
 
     /// Sends an activity by somebody here to an inbox of our server.
-    /// - sign: false to leave the signature out.
+    /// - Parameter sign: false to leave the signature out.
     func send(
         _ type: String, _ object: JSON, by name: String = "bea", at host: String = "b.example", id: String? = nil,
         to client: RawClient, path: String = "/inbox", sign: Bool = true,
@@ -172,7 +172,7 @@ struct FederatedSite {
     let app: Application
 
     /// Runs a server while the closure runs.
-    /// - hosts: the names of the other servers.
+    /// - Parameter hosts: the names of the other servers.
     static func use(
         _ peer: TestPeer, hosts: [String] = ["b.example"], store: any SharedTupleStore = InMemoryTupleStore(),
         configured: (inout GatewayConfiguration) -> Void = { _ in }, _ body: (FederatedSite) async throws -> Void

@@ -24,7 +24,7 @@ actor TestSocket {
     /// The answer to the handshake.
     private(set) var head = RawClient.Reply(status: 0, headers: [:], body: "")
 
-    /// - headers: with those that a handshake has, or in their place; an empty value leaves one out.
+    /// - Parameter headers: with those that a handshake has, or in their place; an empty value leaves one out.
     static func open(
         _ client: RawClient, _ path: String, headers: [String: String] = [:]
     ) async throws -> TestSocket {
