@@ -107,7 +107,7 @@ struct QueueDeleteCommand: AsyncParsableCommand {
 struct QueuePauseCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "pause", abstract: "Stop workers from taking jobs. They finish their running jobs.",
-        discussion: "  starling queue pause photos\n\nWorkers of releases before 0.2 ignore the pause.")
+        discussion: "  starling queue pause photos\n\nWorkers of release 0.1b ignore the pause.")
 
     @OptionGroup var connection: ConnectionOptions
     @OptionGroup var queue: QueueName
