@@ -141,7 +141,7 @@ struct Demo {
             """)
     }
 
-    /// What commands without flags do instead of connecting to this cluster, or nil if they connect to it.
+    /// Describes why commands without flags miss this cluster; nil if they connect to it.
     private func problemOfCommands() -> String? {
         guard let settings = try? Settings(flags: [:], config: nil) else { return nil }
         if let found = try? ClusterAddress(settings, as: .nobody), found.cluster == cluster.plan.cluster.rawValue {

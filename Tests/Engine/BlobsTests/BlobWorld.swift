@@ -105,7 +105,7 @@ final class BlobWorld {
         return all
     }
 
-    // MARK: What servers do
+    // MARK: Servers' actions
 
     func add(_ content: [UInt8], at place: Int) -> UInt64 {
         requests += 1

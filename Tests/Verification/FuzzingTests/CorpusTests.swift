@@ -7,7 +7,7 @@ import Testing
 struct CorpusTests {
     static let folder = Repository.url("Tests/Verification/FuzzCorpus")
 
-    /// What the fuzzers found worth keeping, and what once broke something.
+    /// The inputs that the fuzzers kept, and those that once revealed a fault.
     static func kept(_ target: FuzzTarget) throws -> [[UInt8]] {
         let file = folder.appendingPathComponent("\(target.name).corpus")
         let named = folder.appendingPathComponent(target.name)

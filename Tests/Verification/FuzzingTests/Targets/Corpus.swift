@@ -3,7 +3,7 @@ import ByteCoding
 /// A kept corpus: the inputs of one target in one file, each behind its length (u32). Thousands of tiny files would
 /// be a burden to git and to readers.
 public enum Corpus {
-    /// Of one file. What is longest stays out.
+    /// The limit for one file. The longest inputs are left out.
     public static let maximumBytes = 64 << 10
 
     /// Sorted by length and bytes, without repeats: the same inputs always make the same file.
