@@ -177,7 +177,7 @@ final class BlobWorld {
         return isSo()
     }
 
-    // MARK: What is there
+    // MARK: Inspection
 
     func content(of id: BlobID, at place: Int) -> [UInt8]? {
         guard let file = try? directory(place).open(id) else { return nil }

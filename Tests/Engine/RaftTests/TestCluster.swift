@@ -145,7 +145,7 @@ struct TestCluster {
         servers.indices.filter { servers[$0].isUp && servers[$0].node.role == .leader }.map { $0 + 1 }
     }
 
-    // MARK: What a test does
+    // MARK: Actions of tests
 
     mutating func step(_ n: Int, _ input: Input) {
         guard servers[n - 1].isUp else { return }

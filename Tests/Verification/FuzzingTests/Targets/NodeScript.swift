@@ -118,7 +118,7 @@ struct NodeScript {
         _ = try? node.change(changes, into: &effects)
     }
 
-    // MARK: What must hold
+    // MARK: Invariants
 
     private var violations: [String] { node.checkInvariants().filter { !Self.isOthersDoing($0) } }
 

@@ -146,7 +146,7 @@ struct ReplicaScript {
         }
     }
 
-    // MARK: What it wants done
+    // MARK: Effects
 
     private mutating func perform() throws {
         var effects = ReplicaEffects()
