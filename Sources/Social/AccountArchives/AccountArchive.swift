@@ -154,7 +154,7 @@ struct AccountArchive: ImportedPictures {
         let path = String(path.drop { $0 == "/" })
         if path.hasPrefix(TwitterFile.profilePictures) { return profilePicture(path) }
         var names = [path, path.replacing("data/tweets_media/", with: "data/tweet_media/")]
-        // The addresses depend on the Mastodon server, but all archives have the pictures in this folder.
+        // The addresses depend on the Mastodon instance, but all archives have the pictures in this folder.
         if let media = path.firstRange(of: "media_attachments/") { names.append(String(path[media.lowerBound...])) }
         return names.lazy.map { folder + $0 }.first { archive.entries[$0] != nil }
     }

@@ -16,7 +16,7 @@ package struct AccountFileReader {
 
     /// The hosts by which links lead to this cluster, in lower case. The first one is today's, and the others are former ones.
     private let hosts: [String]
-    /// Whether the user can follow people on other servers. Otherwise, lists keep only the people of this cluster.
+    /// Whether the user can follow people on other instances. Otherwise, lists keep only the people of this cluster.
     var isFederated = false
     /// The full texts of long posts. Nil for a single file, because other files of the archive are needed to assign these texts to posts.
     private(set) var long: LongTweets?
@@ -273,7 +273,8 @@ package struct AccountFileReader {
         }
     }
 
-    /// Reads the name in `ann`, or in `ann@starling.example` if that is this cluster. People of other servers may have the same name.
+    /// Reads the name in `ann`, or in `ann@starling.example` if that is this cluster. People of other instances may
+    /// have the same name.
     private func name(_ entry: String) -> AccountName? {
         let parts = entry.drop { $0 == "@" }.split(separator: "@")
         guard parts.count == 2 else { return parts.count == 1 ? AccountName(parts[0]) : nil }

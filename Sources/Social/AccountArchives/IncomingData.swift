@@ -9,7 +9,7 @@ package struct PackedAccount: Sendable {
     let address: String
     /// The same at the cluster's former addresses.
     let formerly: [String]
-    /// Whether people here can follow others elsewhere.
+    /// Whether local users can follow remote ones.
     let isFederated: Bool
 }
 

@@ -1,4 +1,4 @@
-/// The limits of what is exchanged with other servers. Times are in milliseconds.
+/// The limits of federation. Times are in milliseconds.
 package enum FederationLimits {
     private static let minute: UInt64 = 60_000
     private static let hour = 60 * minute
@@ -6,27 +6,30 @@ package enum FederationLimits {
 
     // MARK: - Sending
 
-    /// How long an activity is sent to servers that do not answer.
+    /// How long the delivery of an activity is retried.
     package static let outboxMilliseconds = 7 * day
     /// The activities of one person that are sent within an hour. Programs may write any number of such tuples.
     package static let entriesPerHour = 500
-    /// The follows of one person that are sent within an hour. People who come from another service bring a list.
+    /// The follows of one person that are sent within an hour. People who come from another instance bring a list.
     package static let followsPerHour = 5_000
-    /// The time before other servers learn of a deletion. Mastodon never accepts a deleted post again, and people undo deletions.
+    /// The time before other instances learn of a deletion. Mastodon never accepts a deleted post again, and people
+    /// undo deletions.
     package static let deletionMilliseconds = minute
     /// The lease of the server that sends for the whole cluster.
     package static let senderMilliseconds: UInt64 = 10_000
-    /// The first pause before a server is tried again. Each further pause is three times as long, up to the longest.
+    /// The first pause before an instance is tried again. Each further pause is three times as long, up to the longest.
     package static let firstPause = minute
     package static let longestPause = 6 * hour
-    /// After this time without an answer, a server gets one try a day.
+    /// An instance that has been unreachable for this long is tried once a day.
     package static let silenceMilliseconds = 7 * day
     package static let hosts = 50_000
-    /// The activities for one server that are retried separately. If there are more, the server counts as silent.
+    /// The maximum number of activities for one instance that are retried separately. With more, the instance counts as
+    /// unreachable.
     package static let latePerHost = 16
-    /// The activities that the sender remembers for one server. It finds later ones when they are due.
+    /// The activities that the sender remembers for one instance. It finds later ones when they are due.
     static let queuePerHost = 32
-    /// How many follows, and answers to follows, one server gets at the same time. Everything else goes out one after another.
+    /// How many follows, and responses to follows, one instance gets at the same time. All other activities go out one
+    /// after another.
     static let followsAtOnce = 8
     /// The steps of one write of the sender's records. `Limits.steps` is a little more, because the write also extends the claim.
     static let stepsPerRecord = 900
@@ -48,15 +51,15 @@ package enum FederationLimits {
     /// The beginning of a page in which its document may be named: see `Documents.address(inPage:at:)`.
     package static let pageBytes = 64 << 10
     package static let redirects = 3
-    /// How far the clock of another server may be wrong.
+    /// How far the clock of another instance may be wrong.
     package static let clockSkew = hour
-    /// The time within which an activity is applied, or answered with 503.
+    /// The time within which an activity is applied. After it, the response is 503.
     package static let timeout: UInt64 = 10_000
     /// A key is fetched again at most once in this time.
     package static let keyMilliseconds = hour
     /// A profile is fetched again after this time.
     package static let profileMilliseconds = day
-    /// How long the edit of an unknown post may be faster than the post. Servers try again several times within an hour.
+    /// How far the edit of an unknown post may arrive ahead of the post. Instances retry several times within an hour.
     static let editMilliseconds = hour
     /// The posts in one report.
     package static let reportedPosts = 50
@@ -64,20 +67,20 @@ package enum FederationLimits {
 
     // MARK: - Storing
 
-    /// The lease of a person whom no follow links to anybody here.
+    /// The lease of a remote actor who neither follows a local user nor is followed by one.
     package static let personMilliseconds = 30 * day
     package static let people = 50_000
     package static let personBytes = 4 << 10
-    /// The lease of a post from elsewhere. A reply, like, boost or bookmark from here extends it.
+    /// The lease of a remote post. A local reply, like, boost or bookmark extends it.
     package static let postMilliseconds = 14 * day
     package static let markedPostMilliseconds = 366 * day
     package static let posts = 200_000
     package static let postBytes = 4 << 10
-    /// The memory of all posts from elsewhere, unless a small server allows less.
+    /// The memory of all remote posts, unless a small server allows less.
     package static let postMemory = 250_000_000
     package static let markMilliseconds = 7 * day
     package static let marks = 200_000
     package static let rules = 50_000
-    /// The pictures from elsewhere that each server caches.
+    /// The size of each server's cache of remote pictures.
     package static let pictureBytes: UInt64 = 1 << 30
 }

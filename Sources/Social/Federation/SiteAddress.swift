@@ -1,4 +1,5 @@
-/// The public address of this site, from which the ids of its people and posts are made. Other servers store these ids, so they never change.
+/// The public address of this site, from which the ids of its people and posts are made. Other instances store these
+/// ids, so they never change.
 package struct SiteAddress: Hashable, Sendable, CustomStringConvertible {
     /// The address without a slash at its end, such as `https://blog.example`.
     package let description: String
@@ -11,30 +12,31 @@ package struct SiteAddress: Hashable, Sendable, CustomStringConvertible {
         description = text
     }
 
-    /// The host in the full names of people here, such as `blog.example`.
+    /// The host in the full names of local users, such as `blog.example`.
     package var host: String { String(description.dropFirst(8)) }
 
     // MARK: - Ids
 
-    /// The site's own actor. It signs the requests that fetch documents.
+    /// The instance actor. It signs the requests that fetch documents.
     package var actor: String { "\(self)/actor" }
     package func person(_ name: String) -> String { "\(self)/users/\(name)" }
     package func post(_ id: UInt64) -> String { "\(self)/posts/\(id)" }
-    /// The id of the `Follow` by which a person here asked to follow somebody.
+    /// The id of the `Follow` by which a local user asked to follow somebody.
     /// - fact: the id of the tuple that says so.
     package func follow(by name: String, _ fact: UInt64) -> String { "\(person(name))#follows/\(fact)" }
-    /// The id of an actor's public key. All actors here have the same key, but each publishes it under an id of its own.
+    /// The id of an actor's public key. All local actors have the same key, but each publishes it under an id of its
+    /// own.
     package static func key(of actor: String) -> String { "\(actor)#main-key" }
 
     // MARK: - Other addresses
 
-    /// The inbox that all people here share.
+    /// The inbox that all local users share.
     package var inbox: String { "\(self)/inbox" }
     package func inbox(of name: String) -> String { "\(person(name))/inbox" }
     package func outbox(of name: String) -> String { "\(person(name))/outbox" }
     package func followers(of name: String) -> String { "\(person(name))/followers" }
     package func following(of name: String) -> String { "\(person(name))/following" }
-    /// The list of the answers to a post: see `OutgoingCollection.replies`.
+    /// The list of the replies to a post: see `OutgoingCollection.replies`.
     package func replies(to post: UInt64) -> String { "\(self.post(post))/replies" }
 
     // MARK: - Reading
@@ -45,7 +47,7 @@ package struct SiteAddress: Hashable, Sendable, CustomStringConvertible {
         case post(UInt64)
     }
 
-    /// The person or post with this id; nil for ids of other sites, and for all other addresses here.
+    /// The person or post with this id; nil for ids of other instances, and for all other local addresses.
     package func target(of id: String) -> Target? {
         guard id.hasPrefix("\(self)/") else { return nil }
         let parts = id.dropFirst(description.utf8.count + 1).split(separator: "/", omittingEmptySubsequences: false)

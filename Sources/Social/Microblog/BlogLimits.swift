@@ -28,9 +28,9 @@ package enum BlogLimits {
     package static let endorsements = 100
     package static let collections = 10
     package static let collectedPeople = 25
-    /// The servers whose people somebody does not want to see.
+    /// The instances whose people somebody does not want to see.
     package static let blockedHosts = 1_000
-    /// The accounts elsewhere that may move to somebody here.
+    /// The remote accounts that may move to one local user.
     package static let aliases = 10
     package static let lists = 50
     /// The people on all lists of one person together.
@@ -49,16 +49,16 @@ package enum BlogLimits {
     /// Open reports. Nobody's reports get lost among those of another person.
     package static let reportsPerPerson = 20
     static let postsPerReport = 20
-    /// Open reports from all other servers together. Each of them also has the limit of one person.
+    /// Open reports from all other instances together. Each of them also has the limit of one person.
     static let remoteReports = 200
-    /// The people of one report from another server, which becomes a report about each of them.
+    /// The people of one report from another instance, which becomes a report about each of them.
     static let peoplePerReport = 5
     /// The pictures that are kept because one person reported them. Further posts are kept without their pictures.
     static let reportedPictureBytes = 1 << 30
-    /// The earlier reports that a new one replaces. One transaction must have room for them.
+    /// The earlier reports that a new one replaces. One transaction must hold them all.
     static let joinedReports = 8
     package static let suspensionReasonLength = 500
-    /// What a restore undid, of all people together.
+    /// The actions that a restore undid, of all people together.
     package static let undoneActions = 1_000
     /// The deleted posts of one person that admins delete again by one button.
     static let undonePosts = 500

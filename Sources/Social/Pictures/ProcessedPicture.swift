@@ -3,17 +3,18 @@ public struct PictureRequest: Equatable, Sendable {
     public enum Use: String, Sendable, CaseIterable {
         case post, avatar, header
 
-        /// The shape of a profile's picture, as in Mastodon: how many times as wide as high it is, and the maximum width.
+        /// The shape of an avatar or header, as in Mastodon: how many times as wide as high it is, and the maximum
+        /// width.
         private var shape: (aspect: Int, width: Int) { self == .avatar ? (1, 400) : (3, 1_500) }
 
-        /// The size of a profile's picture that is cut from one of another size.
+        /// The size of an avatar or header that is cut from one of another size.
         func size(from width: Int, _ height: Int) -> (width: Int, height: Int) {
             let (aspect, most) = shape
             let width = max(aspect, min(most, width, height * aspect))
             return (width, width / aspect)
         }
 
-        /// Whether a profile's picture already has the shape and size that processing would give it.
+        /// Whether an avatar or header already has the shape and size that processing would give it.
         /// - hasSmall: whether there is a small version, too.
         public func fits(width: Int, height: Int, hasSmall: Bool) -> Bool {
             let isFace = self == .avatar && width > ProcessedPicture.faceSize

@@ -6,16 +6,16 @@ import Logging
 import Microblog
 import OutgoingHTTP
 
-/// Federation over HTTP: documents for other servers, inboxes, and deliveries.
+/// ActivityPub over HTTP: documents for other instances, inboxes, and deliveries.
 ///
-/// `Federation` decides, `Microblog` stores, and this module sends and answers.
+/// `Federation` decides, `Microblog` stores, and this module makes and serves the requests.
 package final class FederationHTTP: Sendable {
     package struct Times: Sendable {
-        /// The time between two looks at whether this site federates.
+        /// The interval at which this server checks whether the site federates.
         package var look = Duration.seconds(3)
-        /// The time between the looks of two servers at whether one of them sends.
+        /// The delay between the checks of two servers whether one of them is delivering.
         package var turn = Duration.seconds(5)
-        /// The time between two writes about what was refused.
+        /// The time between two writes of the refusal counts.
         package var refusals = Duration.seconds(60)
 
         package init() {}
@@ -52,7 +52,7 @@ package final class FederationHTTP: Sendable {
         (self.microblog, self.limits, self.logger, self.times) = (microblog, limits, logger, times)
         self.turn = turn
         var fetches = OutgoingHTTP.Limits()
-        // The beginning of a page is enough to find its document. What is left of a long document is none, and is refused.
+        // The beginning of a page is enough to find its document. A truncated document does not parse, and is refused.
         (fetches.connections, fetches.cutsReplies) = (FederationClient.connections, true)
         client = FederationClient(
             microblog: microblog, http: OutgoingHTTP(reach: .publicHosts(and: hosts), limits: fetches))
@@ -66,20 +66,20 @@ package final class FederationHTTP: Sendable {
             files: PictureFiles(
                 directory: directory.map { "\($0)/remote-pictures" }, limit: FederationLimits.pictureBytes))
         var answers = OutgoingHTTP.Limits()
-        // Nobody reads what an inbox answers besides the status.
+        // Only the status of an inbox's response matters.
         (answers.replyBytes, answers.cutsReplies) = (4 << 10, true)
         answers.connections = DeliveryLimits.connections
         inboxes = OutgoingHTTP(reach: .publicHosts(and: hosts), limits: answers)
     }
 
-    /// What this server may do now. While its index lacks anything that the cluster has, others must wait: they would take a person or post that is
-    /// missing for one that does not exist, and never ask again.
+    /// The state of federation on this server. While its index is incomplete, other instances must wait: they would
+    /// conclude that a missing user or post does not exist, and never ask again.
     func state() async -> FederationState {
         let state = await microblog.federation.state()
         return microblog.index.isComplete ? state : .paused(.starting)
     }
 
-    /// Inboxes, collections, the site's own actor, and pictures from elsewhere.
+    /// Inboxes, collections, the instance actor, and remote pictures.
     package var routes: Routes {
         var routes = Routes(.information)
         addInboxes(to: &routes)

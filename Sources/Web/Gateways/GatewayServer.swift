@@ -40,7 +40,7 @@ package struct GatewayConfiguration: Sendable {
     /// The address at which people reach the pages, whichever server answers. If nil, links use the name by which the client calls this server.
     package var publicAddress: PublicAddress?
     package var trustedProxies = TrustedProxies()
-    /// Push services and federated servers in private networks, besides those on the public Internet.
+    /// Push services and other instances in private networks, besides those on the public Internet.
     package var outgoingHosts: [OutgoingHost] = []
     /// Sites in private networks that may have previews. There are none but in tests: a preview shows people what only this machine can read.
     package var previewHosts: [OutgoingHost] = []

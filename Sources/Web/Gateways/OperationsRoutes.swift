@@ -29,7 +29,8 @@ struct OperationsRoutes: Sendable {
                 HealthCheck(
                     name: "not-stopping", isOK: !openRequests.isStopping,
                     detail: openRequests.isStopping ? "this server is stopping" : ""))
-            // Without its object store, a server still answers most requests. So this is no reason to send them elsewhere.
+            // Without its object store, a server still answers most requests. So this is no reason to send them to
+            // another server.
             let hasProblem = await cluster.snapshot().pictureStoreProblem != nil
             let notes = hasProblem ? ["[!]object-store: the log and the page /cluster say what is wrong"] : []
             return Self.response(checks, notes: notes, isVerbose: isVerbose)
@@ -108,7 +109,8 @@ struct OperationsRoutes: Sendable {
         }
     }
 
-    /// Answers `ok`, or the checks that failed. With `verbose`, each check has a line: `[+]name ok` or `[-]name failed: why`.
+    /// Responds with `ok`, or with the checks that failed. With `verbose`, each check has a line: `[+]name ok` or
+    /// `[-]name failed: why`.
     /// - notes: more lines for `verbose`, about problems that do not count.
     private static func response(_ checks: [HealthCheck], notes: [String] = [], isVerbose: Bool) -> Response {
         let isOK = checks.allSatisfy(\.isOK)

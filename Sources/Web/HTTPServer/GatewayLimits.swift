@@ -12,10 +12,11 @@ package enum GatewayLimits {
     package static let waitingRequests = 16_384
     /// Connections of one address: half of all. IPv6 addresses count by /64 network.
     package static let addressConnections = connections / 2
-    /// In this many seconds, a client must send this many bytes of a request's body or read this many of an answer, or else all that are left.
+    /// In this many seconds, a client must send this many bytes of a request's body or read this many of a response, or
+    /// else all that are left.
     package static let leastBytes = 12_000
     package static let leastBytesSeconds = 120
-    /// Bytes of answers that stay in memory until the clients of one address read them.
+    /// Bytes of responses that stay in memory until the clients of one address read them.
     package static let unreadBytes = 128 << 20
     /// Seconds after which a connection without a request is closed.
     package static let idleSeconds = 75
@@ -26,7 +27,8 @@ package enum GatewayLimits {
 
     // MARK: Readers
 
-    /// Requests of one address that wait for their answers at the same time. At some milliseconds each, the last of them waits for a second or two.
+    /// Requests of one address that wait for their responses at the same time. At some milliseconds each, the last of
+    /// them waits for a second or two.
     package static let waitingReads = 256
     package static let waitingReadsInAll = 4_096
 
@@ -55,14 +57,16 @@ package enum GatewayLimits {
     package static let images = 30
     /// Log lines in five minutes about refused requests of one address, so that strangers cannot fill the disk.
     package static let refusalLines = 30
-    /// Activities in five minutes from one other site, and the follows from a site that was unknown before. When somebody moves here, a thousand
-    /// followers may arrive within a minute, beside everything else that a large site sends.
+    /// Activities in five minutes from one other instance, and the follows from an instance that was unknown before.
+    /// When somebody moves here, a thousand followers may arrive within a minute, beside everything else that a large
+    /// instance sends.
     package static let activities = 6_000
-    /// Activities in a day from a site to which no follow leads, in either direction.
+    /// Activities in a day from an instance to which no follow leads, in either direction.
     package static let strangeActivities = 300
     /// Activities in five minutes from one address that are refused, for example because of a wrong signature.
     package static let refusedActivities = 300
-    /// People elsewhere whom nobody here knows yet, and whom one person's posts mention within five minutes. The rest stay names.
+    /// Unknown remote actors that are resolved for one user's mentions within five minutes. Other mentions stay plain
+    /// names.
     package static let unknownMentions = 30
     /// Callers whose requests are counted, for each kind of request.
     package static let rememberedCounts = 100_000
@@ -101,6 +105,6 @@ package enum GatewayLimits {
     package static let ownArchiveBytes = 4 << 30
     /// Bytes of a post's form: four pictures, even if some are too large. So people learn which picture is too large, and do not lose their text.
     package static let sentPicturesBytes = 128 << 20
-    /// Bytes of tuples in one answer to `_rdall` of legacy clients.
+    /// Bytes of tuples in one response to `_rdall` of legacy clients.
     package static let readAllBytes = 16 << 20
 }

@@ -97,7 +97,8 @@ struct Adaptor: Sendable {
         }
         guard let held else { return Self.response(.value(.null)) }
         let response = Self.response(.value(XMLRPCTuples.value(held.stored.tuple)))
-        // The tuple belongs to the client once the client's machine has acknowledged the reply. Otherwise, it goes back.
+        // The tuple belongs to the client once the client's machine has acknowledged the response. Otherwise, it goes
+        // back.
         await context.connection.expectReply(
             delivered: { Task { await held.acknowledge() } }, lost: { Task { await held.release() } })
         return response

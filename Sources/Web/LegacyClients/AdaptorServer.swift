@@ -77,7 +77,7 @@ package struct AdaptorServer: Sendable {
         try await listener.run(onReady: onReady)
     }
 
-    /// The answer to requests that are no calls.
+    /// The response to requests that are no calls.
     private static func sentence(_ error: APIError) -> Response {
         Response(
             status: error.status, headers: [.contentType: "text/plain; charset=utf-8"],

@@ -35,7 +35,7 @@ struct LegacyBlog: AdaptorSpace {
 
 extension TupleStore {
     /// Reads all matches, the oldest first. None that existed when the call began is missing.
-    /// - Throws: `XMLRPCTuples.ConversionError` if the matches are too large for one answer.
+    /// - Throws: `XMLRPCTuples.ConversionError` if the matches are too large for one response.
     func allTuples(_ template: Template, in space: String) async throws -> [Tuple] {
         var tuples: [Tuple] = []
         var bytes = 0

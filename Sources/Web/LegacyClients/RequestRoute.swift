@@ -9,8 +9,8 @@ import TupleSpace
 
 /// The route `/request`, for clients of the platform's last version. See docs/programming/legacy-clients.md.
 ///
-/// These clients give up after a second, and understand `fail` as "nothing was done". So the answer comes within that time. If the outcome is
-/// unknown, the connection ends without an answer.
+/// These clients give up after a second, and understand `fail` as "nothing was done". So the response comes within that
+/// time. If the outcome is unknown, the connection ends without a response.
 package struct RequestRoute: Sendable {
     package static let timeout = Duration.milliseconds(900)
 
@@ -56,7 +56,7 @@ package struct RequestRoute: Sendable {
             context.refusal.note(failure.message)
         }
         let reason = (error as? Failure)?.message ?? (error as? APIError)?.message ?? "\(error)"
-        // The answer must not have a member `message`, which the client takes for the address of another server.
+        // The response must not have a member `message`, which the client takes for the address of another server.
         return .json(
             .object([.init("code", .string("fail")), .init("payload", .object([.init("error", .string(reason))]))]))
     }

@@ -4,7 +4,8 @@ import OutgoingHTTP
 import TupleJSON
 import WebBasics
 
-/// What the head of an HTML page says about the page, for previews: Open Graph (https://ogp.me), the same for Twitter, and the page's title.
+/// The metadata in the head of an HTML page, for previews: Open Graph (https://ogp.me), the same for Twitter, and the
+/// page's title.
 struct PageHead {
     /// No text of a head has more bytes that matter.
     private static let valueLimit = 4_000

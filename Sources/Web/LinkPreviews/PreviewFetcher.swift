@@ -86,7 +86,7 @@ package final class PreviewFetcher: Sendable {
         }
     }
 
-    /// - Returns: whether the preview is made, and whether the site answered; nil if this server did not ask it.
+    /// - Returns: whether the preview is made, and whether the site responded; nil if this server did not ask it.
     private func attempt(_ link: PreviewedLink, _ claim: Claim) async -> (isDone: Bool, hasAnswered: Bool?) {
         guard (try? await claim.take(for: Self.lease)) == true else { return (false, nil) }
         return await claim.extended(by: Self.lease) { await fetch(link, claim) }

@@ -76,7 +76,8 @@ package struct MastodonAPI: Sendable {
         /// The user as whom posts are read. An application without the right to do that sees only what everybody sees.
         var reader: AccountName? { user.flatMap { $0.session.scopes.allow("read:statuses") ? $0.name : nil } }
 
-        /// - Throws: 401 if nobody is signed in, 422 if the application shows its own token, 403 if the user did not give it this right.
+        /// - Throws: 401 if nobody is signed in, 422 if the application sends its own token, 403 if the user did not
+        ///   give it this right.
         func user(_ scope: String) throws -> SignedInUser {
             guard context.application == nil else {
                 throw APIError(.unprocessableContent, "no-user", "This method requires an authenticated user")
@@ -102,7 +103,7 @@ package struct MastodonAPI: Sendable {
             return account
         }
 
-        /// Answers with JSON. Clients expect this of every route, also of `DELETE`.
+        /// Responds with JSON. Clients expect this of every route, also of `DELETE`.
         func respond(_ json: JSON, _ headers: HTTPFields = [:]) -> Response {
             var response = Response.json(json)
             response.headers.append(contentsOf: headers)
@@ -124,7 +125,7 @@ package struct MastodonAPI: Sendable {
         /// The same for lists that are counted from their beginning, such as trends.
         /// - Parameters:
         ///   - items: one more than the page has, if there is a next page.
-        ///   - name: the member that has the list, or nil if the answer is only the list.
+        ///   - name: the member that has the list, or nil if the response is only the list.
         func respond(_ items: [JSON], limit: Int, named name: String? = nil) -> Response {
             let page = JSON.array(Array(items.prefix(limit)))
             return respond(
@@ -133,7 +134,8 @@ package struct MastodonAPI: Sendable {
                 previous: offset >= limit ? "offset=\(offset - limit)" : nil)
         }
 
-        /// - next, previous: the parameters with which those pages begin. `next` comes first, because some clients look only there.
+        /// - next: the query with which the next page begins. Its link comes first, because some clients look only there.
+        /// - previous: the query with which the previous page begins.
         private func respond(_ page: JSON, next: String?, previous: String?) -> Response {
             let places = ["max_id", "min_id", "since_id", "offset"]
             let kept = context.query.filter { !places.contains($0.name) }
@@ -149,7 +151,7 @@ package struct MastodonAPI: Sendable {
 
     typealias Answer = @Sendable (Call) async throws -> Response
 
-    /// - withAnyToken: whether the answer is public, so that even an invalid token is accepted.
+    /// - withAnyToken: whether the response is public, so that even an invalid token is accepted.
     func on(
         _ routes: inout Routes, _ method: HTTPRequest.Method, _ pattern: String,
         upTo limit: Int = GatewayLimits.formBytes, withAnyToken: Bool = false, by threads: Routes.Threads? = nil,
@@ -203,7 +205,8 @@ package struct MastodonAPI: Sendable {
         guard microblog.index.isReady else { throw BlogError.reading }
     }
 
-    /// Adds a route whose answer is the same for everybody who is not signed in. The answer is cached until something changes.
+    /// Adds a route whose response is the same for everybody who is not signed in. The response is cached until
+    /// something changes.
     func onKept(_ routes: inout Routes, _ pattern: String, _ answer: @escaping Answer) {
         on(&routes, .get, pattern, by: .shared) { call in
             guard call.user == nil, call.context.application == nil else {
@@ -211,7 +214,7 @@ package struct MastodonAPI: Sendable {
             }
             return try await keeping(in: kept, call) { call, known in
                 try await call.context.amongReaders { context in
-                    // After a change, many requests arrive at once. The first one makes the answer for all.
+                    // After a change, many requests arrive at once. The first one makes the response for all.
                     if let known = known() { return known }
                     return try await answer(self.call(context, call.parameters))
                 }
@@ -219,14 +222,14 @@ package struct MastodonAPI: Sendable {
         }
     }
 
-    /// Answers with what the same session got before, if nothing has changed since.
+    /// Returns the response that the same session got before, if nothing has changed since.
     func keeping(for user: SignedInUser, _ call: Call, _ answer: Answer) async throws -> Response {
         try await keeping(in: keptForSessions, call, for: user.session.digest) { call, _ in try await answer(call) }
     }
 
     /// - Parameters:
-    ///   - session: the only session that may get the answer again; nil if everybody may.
-    ///   - answer: makes the answer. Its second parameter looks for an answer once more.
+    ///   - session: the only session that may get the response again; nil if everybody may.
+    ///   - answer: makes the response. Its second parameter looks for a response once more.
     private func keeping(
         in cache: ResponseCache<Response>, _ call: Call, for session: TokenDigest? = nil,
         _ answer: (Call, () -> Response?) async throws -> Response
@@ -236,7 +239,7 @@ package struct MastodonAPI: Sendable {
         let left = context.caller.allowance
         context.caller.allowance = nil
         let (address, revision) = (AnswerAddress(context, session: session), microblog.index.revision)
-        // A client that names a consistency wants the current state, and not a cached answer.
+        // A client that names a consistency wants the current state, and not a cached response.
         let isCurrent = call.parameters["consistency"] != nil
         let known = { isCurrent ? nil : cache.answer(at: address, revision: revision) }
         var response: Response

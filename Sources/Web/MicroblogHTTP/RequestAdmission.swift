@@ -63,7 +63,7 @@ package struct RequestAdmission: Sendable {
         return Caller(name: network)
     }
 
-    /// A page of another site may read every answer to a request with a token, so the token must be valid.
+    /// A page of another site may read every response to a request with a token, so the token must be valid.
     private func checkOtherSite(_ context: RequestContext) async throws {
         guard context.request.headers.contains(.origin), case .token(let digest) = try context.credential(),
             !(await isKnown(digest))

@@ -161,10 +161,10 @@ extension JSON {
 }
 
 extension JSONText {
-    /// The answer to `GET /v1/cluster`.
+    /// The response to `GET /v1/cluster`.
     package static func text(of status: ClusterStatus) -> String { ClusterJSON.json(status).text }
 
-    /// Reads the answer to `GET /v1/cluster` of this release or an earlier one.
+    /// Reads the response to `GET /v1/cluster` of this release or an earlier one.
     package static func status(_ text: String) throws(Invalid) -> ClusterStatus {
         let json = try parse(text)
         do throws(InvalidJSONValue) {

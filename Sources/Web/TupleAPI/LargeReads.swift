@@ -2,7 +2,8 @@ import Foundation
 import NIOCore
 import Synchronization
 
-/// Makes the answers with many tuples one after another. Together they would keep all processors busy, and each write would wait several times.
+/// Makes the responses with many tuples one after another. Together they would keep all processors busy, and each write
+/// would wait several times.
 final class LargeReads: Sendable {
     private struct State {
         var running: Set<UInt64> = []
@@ -10,7 +11,7 @@ final class LargeReads: Sendable {
         var lastTurn: UInt64 = 0
     }
 
-    /// Answers with at most this many tuples need no turn.
+    /// Responses with at most this many tuples need no turn.
     static let smallCount = 100
     /// A read that takes longer waits for the cluster, and keeps nobody waiting.
     private static let longestTurn = Duration.milliseconds(100)

@@ -43,7 +43,7 @@ struct RequestFields {
         }
     }
 
-    /// An absent time-out is 0, and null means to wait for ever.
+    /// An absent timeout is 0, and null means to wait for ever.
     mutating func timeout() throws(APIError) -> Timeout {
         let seconds: Double
         switch remove("timeout") {

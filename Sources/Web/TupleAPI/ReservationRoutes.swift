@@ -44,7 +44,8 @@ extension TupleRoutes {
                 .init("tuple", TupleJSON.json(reserved.stored.tuple)),
                 .init("reservation", .string(reserved.reservation.description)),
             ]), position: result.position)
-        // Without an idempotency key, the client cannot ask again for a lost reply and learn the reservation's id. So release the tuple.
+        // Without an idempotency key, the client cannot ask again for a lost response and learn the reservation's id.
+        // So release the tuple.
         if key == nil {
             await context.connection.expectReply(
                 delivered: {}, lost: { [store] in Task { try? await store.release(reserved.reservation) } })

@@ -5,7 +5,7 @@ import Sodium
 import TupleJSON
 import TupleSpace
 
-/// The tuplespace for programs. `docs/programming/http.md` describes the requests and answers of each route.
+/// The tuplespace for programs. `docs/programming/http.md` describes the requests and responses of each route.
 package struct TupleRoutes: Sendable {
     let shared: any SharedTupleStore
     /// The store with the caller's rights.
@@ -45,7 +45,7 @@ package struct TupleRoutes: Sendable {
         return routes
     }
 
-    /// Adds the routes whose answers depend on the caller's rights.
+    /// Adds the routes whose responses depend on the caller's rights.
     private func addForCallers(to routes: inout Routes, at space: String) {
         func on(
             _ method: HTTPRequest.Method, _ pattern: String, by threads: Routes.Threads? = nil,
@@ -191,7 +191,8 @@ package struct TupleRoutes: Sendable {
         }
         guard let held else { throw noMatch(timeout) }
         let response = respond(TupleJSON.json(held.stored), position: held.position)
-        // The tuple belongs to the client once its machine has acknowledged the reply. If the reply is lost, the tuple goes back.
+        // The tuple belongs to the client once its machine has acknowledged the response. If the response is lost, the
+        // tuple goes back.
         await context.connection.expectReply(
             delivered: { Task { await held.acknowledge() } }, lost: { Task { await held.release() } })
         return response
@@ -317,7 +318,7 @@ package struct TupleRoutes: Sendable {
     }
 
     func noMatch(_ timeout: Timeout, position: Position? = nil) -> APIError {
-        // The server made the request stop waiting, so the time-out has not passed.
+        // The server made the request stop waiting, so the timeout has not passed.
         if timeout != .none, openRequests.isStopping { return OpenRequests.stopping }
         let when = timeout == .none ? "" : " before the time-out"
         let headers: HTTPFields = position.map { [.starlingPosition: $0.description] } ?? [:]

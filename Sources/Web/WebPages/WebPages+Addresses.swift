@@ -4,7 +4,8 @@ import HummingbirdCore
 
 /// Redirects from other addresses to the pages' own.
 extension WebPages {
-    /// Redirects browsers to the page's current address. Other programs still get the answer that they always got at the former one.
+    /// Redirects browsers to the page's current address. Other programs still get the response that they always got at
+    /// the former one.
     static func moved(to path: String, _ context: RequestContext) -> Response? {
         let request = context.request
         guard path != request.uri.path, request.headers[.accept]?.contains("text/html") == true else { return nil }

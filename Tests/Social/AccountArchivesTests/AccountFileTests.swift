@@ -318,7 +318,7 @@ struct AccountFileTests {
             try read("window.YTD.tweets.part0 = [\(tweet)]", named: "tweets.js").export.posts[0].message.utf8.count
                 < 1_000)
         expectRefusal("{\"posts\":[{\"message\":\"" + String(repeating: "x", count: JSONPieces.pieceBytes), "bytes")
-        // Each answers itself, or the next.
+        // Each replies to itself, or to the next.
         let ring = (0..<20_000).map { number in
             var post = AccountExport.Post(time: 1_600_000_000_000, message: "post \(number)")
             post.id = number < 10_000 ? "7" : String(number)

@@ -171,7 +171,7 @@ struct AccountTests {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
             let `operator` = test.store.acting(as: .operator)
-            /// One of bob's, however the operator wrote his name; one of carol's, which nobody shall touch; and a browser.
+            /// A token of bob's, however the operator wrote his name; one of carol's, which must stay; and a browser.
             func prepare() async throws -> SignedInUser {
                 for user in ["bob", "Bob", "carol"] {
                     _ = try await `operator`.setToken(
@@ -276,7 +276,7 @@ struct AccountTests {
                 await expectProblem(.notAllowed) { _ = try await redeem(code) }
             }
 
-            // By PKCE no secret is needed, and none helps.
+            // With PKCE no secret is needed, and none helps.
             let verifier = "a-verifier-of-some-length-that-nobody-guesses"
             let challenge = Secret.text(of: SHA256.hash(verifier))
             #expect(

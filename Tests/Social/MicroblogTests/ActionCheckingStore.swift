@@ -3,8 +3,8 @@ import Synchronization
 import Testing
 import TupleSpace
 
-/// A store that reports a fault when a transaction changes public data and names no `LocalAction`. Other servers would not learn of such a change.
-/// `TestMicroblog` uses it, so all tests check this.
+/// A store that reports a fault when a transaction changes public data and names no `LocalAction`. Other instances
+/// would not learn of such a change. `TestMicroblog` uses it, so all tests check this.
 struct ActionCheckingStore: SharedTupleStore, TupleStoreWrapper {
     private static let publicSpaces: Set = [
         BlogSpaces.posts, BlogSpaces.limited, BlogSpaces.relations, BlogSpaces.accounts,
@@ -44,7 +44,7 @@ struct ActionCheckingStore: SharedTupleStore, TupleStoreWrapper {
     }
 }
 
-/// The actions of successful transactions, without those of which nobody learns.
+/// The actions of successful transactions, without those that are not federated.
 final class CommittedActions: Sendable {
     /// An action, with the tuples that its step references stand for.
     enum Action: Equatable {

@@ -14,7 +14,7 @@ private final class CountedBackups: SiteBackups {
     let fails = Mutex(false)
     /// Whether the disk is not mounted.
     let isGone = Mutex(false)
-    /// Whether the disk never answers.
+    /// Whether the disk hangs.
     let hangs = Mutex(false)
     var made: Int { count.withLock { $0 } }
     var warnings: [String] { said.withLock { $0 } }

@@ -1,7 +1,8 @@
 import Synchronization
 import TupleSpace
 
-/// A store of a server that hears no more of what happens in one of its spaces: whoever asks it alone gets again what it said first.
+/// A store for a server that no longer learns of changes in one of its spaces: local reads always return their first
+/// result.
 struct BehindStore: SharedTupleStore, TupleStoreWrapper {
     private final class Past: Sendable {
         private let answer = Mutex<(reply: Reply, position: Position)?>(nil)

@@ -9,7 +9,7 @@ struct ClockTests {
     /// 2026-03-04, 12:00 UTC.
     private static let noon: UInt64 = 1_772_625_600_000
 
-    /// What the cluster says what time it is.
+    /// The time that the cluster reports.
     private final class Time: Sendable {
         private let milliseconds = Mutex(noon)
         var now: UInt64 { milliseconds.withLock { $0 } }
@@ -17,7 +17,7 @@ struct ClockTests {
         func goBack(_ time: UInt64) { milliseconds.withLock { $0 -= time } }
     }
 
-    /// Gives the body a place where the time was 400 days ahead for a moment, in which bob posted.
+    /// Gives the body a site where the time was 400 days ahead for a moment, in which bob posted.
     private func use(_ body: (TestMicroblog, Time, SignedInUser, TupleID) async throws -> Void) async throws {
         let time = Time()
         try await TestMicroblog.use(clock: ClusterClock { time.now }) { test in

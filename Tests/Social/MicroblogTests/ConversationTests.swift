@@ -65,7 +65,7 @@ struct ConversationTests {
             let id = try #require(try await blog.timelines.conversations(StatusPage(), of: carol).first).id
             #expect(try await !blog.timelines.mark(conversation: id, asRead: true, as: carol).isUnread)
             #expect(try await blog.timelines.mark(conversation: id, asRead: false, as: carol).isUnread)
-            // What a program of theirs wrote, of another conversation.
+            // Tuples that a program of theirs wrote, about another conversation.
             for read: UInt64 in [.max, .max - 1] {
                 let fields: [Value] = [.string("conversation"), .string("carol"), .id(1), .id(read), .id(.max)]
                 _ = try await test.raw("carol").write(Tuple(fields), to: BlogSpaces.own, key: nil)
@@ -132,7 +132,7 @@ struct ConversationTests {
             #expect(news() == [0, 1])
             _ = try await say("yes?", to: first, test, as: carol)
             #expect(news() == [0, 1])
-            // Also after one's own post, a conversation can be marked for later.
+            // A conversation can be marked as unread even after one's own post.
             #expect(try await blog.timelines.mark(conversation: id, asRead: false, as: carol).isUnread)
             #expect(news()[0] == 1)
             try await blog.relationships.relate("bob", .mute, true, as: carol)

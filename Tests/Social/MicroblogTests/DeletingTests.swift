@@ -5,7 +5,7 @@ import TupleSpace
 
 @Suite("Deleted posts")
 struct DeletingTests {
-    /// Bob's, with a picture, which carol answered, liked, boosted and keeps.
+    /// A post by bob with a picture, which carol replied to, liked, boosted and bookmarked.
     private func post(_ test: TestMicroblog, as bob: SignedInUser) async throws -> TupleID {
         let (blog, carol) = (test.microblog, try await test.signIn("carol"))
         var draft = Draft(message: "look", topic: "tea")
@@ -18,7 +18,7 @@ struct DeletingTests {
         return post
     }
 
-    /// What is left that says anything of a post, but its answers.
+    /// The number of remaining facts about a post, apart from its replies.
     private func facts(about post: TupleID, _ test: TestMicroblog) async throws -> Int {
         var count = 0
         for (space, arities) in Fact.arities + [(BlogSpaces.limited, 5...6)] {

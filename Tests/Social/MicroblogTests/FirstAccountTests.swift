@@ -36,7 +36,7 @@ struct FirstAccountTests {
         #expect(try await test.microblog.sessions.user(showing: session) == nil)
         #expect(try await test.microblog.database.clusterSecret() != secret)
         #expect(try await test.raw("starling-server").count(Template([.any, .any]), in: "topics").count == 0)
-        // Nor does a second one sweep away what the first has made.
+        // A second setup does not delete what the first has made, either.
         await expectProblem(.conflict) {
             _ = try await test.microblog.accounts.setUp(name: "eve", password: TestMicroblog.password)
         }
@@ -51,7 +51,7 @@ struct FirstAccountTests {
     private static let minute: UInt64 = 60_000
 
     /// Writes a tuple of so many fields to each space, and takes it.
-    /// - Returns: what gives all of them back.
+    /// - Returns: a closure that gives all of them back.
     private func plant(in spaces: [String], _ hold: Hold, _ test: TestMicroblog) async throws -> () async throws -> Void
     {
         let (mallory, session) = (test.store, SessionID(77))

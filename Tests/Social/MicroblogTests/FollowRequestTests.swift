@@ -63,7 +63,7 @@ struct FollowRequestTests {
             await expectProblem(.notFound) {
                 try await blog.relationships.answer(requestBy: "mallory", isAccepted: true, as: bob)
             }
-            // Whoever leaves and comes back needs a new answer.
+            // A follower who leaves and comes back needs a new approval.
             _ = try await test.raw("mallory").takeAll(follow.template, from: follow.space, page: Page(limit: 9))
             try await blog.relationships.relate("bob", .follow, true, as: mallory)
             #expect(try await !canRead("mallory") && blog.relationships.requestCount(to: "bob") == 1)
@@ -197,7 +197,7 @@ struct FollowRequestTests {
         }
     }
 
-    /// What the index knows of follows.
+    /// The follows in the index, as text.
     private func view(_ state: BlogIndex.State) -> [String] {
         Self.people.map { name in
             func sorted(_ known: [AccountName: UInt64]?) -> String {

@@ -4,7 +4,7 @@ import Synchronization
 import Testing
 import TupleSpace
 
-/// A store whose streams end after each batch, as they do for whoever reads too slowly. Counts how often everything is read.
+/// A store whose streams end after each batch, as they do for a slow reader. Counts how often everything is read.
 private struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
     final class Counter: Sendable {
         let loads = Mutex(0)
@@ -15,9 +15,9 @@ private struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
         let overflows = Mutex(false)
         /// Runs once, between the opening of a feed and the loading of its state.
         let whileLoading = Mutex<(@Sendable () async -> Void)?>(nil)
-        /// What a question is answered that needs all that the cluster has, and how often it was.
+        /// The error with which linearizable queries fail, and how often they have.
         let trouble = Mutex<(code: Failure.Code?, count: Int)>((nil, 0))
-        /// The next question for what was changed since some time is not answered.
+        /// The next query for recent changes fails.
         let hidesChanges = Mutex(false)
     }
 

@@ -96,7 +96,7 @@ struct IndexTableTests {
 
 @Suite("Long lists do not stop others")
 struct LongListShareTests {
-    /// Three answers to one post, each with 1,500 answers by somebody whom carol mutes.
+    /// Three replies to one post, each with 1,500 replies by somebody whom carol mutes.
     @Test("a page of a thread looks at some thousand answers, and the next page has the others")
     func thread() {
         var state = BlogIndex.State()

@@ -3,16 +3,16 @@ import Synchronization
 import Testing
 import TupleSpace
 
-/// A store in which something else happens between two steps of whoever uses it.
+/// A store in which something else happens between two steps of its caller.
 struct InterruptedStore: SharedTupleStore, TupleStoreWrapper {
     typealias Happening = @Sendable () async throws -> Void
 
-    /// Comes once: when somebody has read from a space, and has not yet heard what.
+    /// Runs once: after a caller has read from a space, and before it gets the result.
     final class Interruption: Sendable {
         private let next = Mutex<(space: String, happening: Happening)?>(nil)
         private let refusal = Mutex<@Sendable (TupleSpace.Operation) -> Failure?> { _ in nil }
 
-        /// From now on; nil lets an operation pass.
+        /// Refuses operations from now on; nil lets an operation pass.
         func refuse(_ why: @escaping @Sendable (TupleSpace.Operation) -> Failure?) { refusal.withLock { $0 = why } }
 
         fileprivate func check(_ operation: TupleSpace.Operation) throws(Failure) {
@@ -68,7 +68,7 @@ struct InterruptedStore: SharedTupleStore, TupleStoreWrapper {
 }
 
 extension TestMicroblog {
-    /// The same as another server has it, where something can happen in the midst of what it does.
+    /// The same microblog as another server has it, whose operations can be interrupted.
     func interrupted() -> (microblog: Microblog, moment: InterruptedStore.Interruption) {
         let store = InterruptedStore(self.store)
         var settings = Microblog.Settings()

@@ -221,7 +221,7 @@ struct KeptPictureTests {
             let small = try await blog.pictures.picture(large.id, isSmall: true, key: key, for: nil)
             let full = try await blog.pictures.picture(large.id, key: key, for: nil)
             #expect(small?.kind == .jpeg && full?.kind == .png)
-            // Nobody is told of it by a post that only claims to show it.
+            // A post that only claims to show the picture reveals nothing about it.
             let claimed = blog.pictures.shown(large, of: "mallory", for: "mallory")
             #expect(claimed.blurhash == nil && claimed.small == nil)
         }
@@ -294,7 +294,7 @@ struct KeptPictureTests {
         #expect(try file.bytes() == [1, 2, 3, 4, 5])
         _ = try space.request(by: "bob")
         limits.bytesLeftFree = .max
-        // Whoever sends only text needs no room there.
+        // A request with only text needs no disk space.
         let full = try UploadSpace(directory: "/tmp", limits: limits).request(by: "carol")
         #expect(throws: BlogError.self) { try full.append([1], to: full.file()) }
     }

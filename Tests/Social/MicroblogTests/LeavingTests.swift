@@ -5,7 +5,7 @@ import TupleSpace
 
 @Suite("Deleted accounts")
 struct LeavingTests {
-    /// All that names somebody, but what is said of them as a name that was taken, and the log of what admins and moderators did.
+    /// All tuples that name somebody, except the record that the name is taken, and the audit log.
     private func tuples(naming name: String, _ test: TestMicroblog) async throws -> [String] {
         var found: [String] = []
         for space in BlogPolicies.all.map(\.space) where ![BlogSpaces.audit, BlogSpaces.accounts].contains(space) {

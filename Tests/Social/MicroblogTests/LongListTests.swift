@@ -106,7 +106,7 @@ struct LongListTests {
             var random = SeededGenerator(state: 7)
             var all = [try await blog.posts.post(.init(message: "0"), as: bob)]
             for number in 1...120 {
-                // Most answer the first post, or its first answer.
+                // Most reply to the first post, or to its first reply.
                 let place = min(Int.random(in: 0...4, using: &random), all.count - 1)
                 let parent = place < 2 ? all[place] : try #require(all.randomElement(using: &random))
                 all.append(try await blog.posts.post(.init(message: "\(number)", answers: parent), as: bob))

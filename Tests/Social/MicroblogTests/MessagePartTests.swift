@@ -59,7 +59,7 @@ struct MessagePartTests {
             ("смотриhttps://a.example/Русские_слова", ["https://a.example/Русские_слова"]),
             ("の@aliceに、@bob@b.exampleさん", ["@alice", "@bob@b.example"]),
             ("テスト。#東京 ＃ｔｅａ！ ＠alice #メ〜テレ #レオナルド・ダ・", ["#東京", "#ｔｅａ", "@alice", "#メ〜テレ", "#レオナルド・ダ"]),
-            // As everywhere, only behind a space or a sign.
+            // As everywhere, only after a space or a sign.
             ("日本語#東京", []), ("#می‌خواهم #ดอกไม้ #हिन्दी #il·lusió", ["#می‌خواهم", "#ดอกไม้", "#हिन्दी", "#il·lusió"]),
         ] as [(String, [String])])
     func scripts(_ message: String, _ expected: [String]) { #expect(words(message) == expected) }

@@ -67,7 +67,7 @@ struct ModerationTests {
             _ = try await blog.accounts.update(profile, of: bob)
             let post = try await blog.posts.post(.init(message: "hi"), as: bob)
             try await blog.accounts.pin(post, true, as: bob)
-            /// Of bob's name, profile, posts, pinned posts and picture.
+            /// Whether the reader sees bob's name, profile, posts, pinned posts and picture.
             func seen(by reader: AccountName?) async throws -> [Bool] {
                 let account = try #require(blog.accounts.account(named: "bob"))
                 return [
@@ -142,7 +142,7 @@ struct ModerationTests {
             #expect((first + second.reports).map(\.id) == all.map(\.id))
             await expectProblem(.notAllowed) { _ = try await blog.moderation.reports(for: bob) }
 
-            // One that is done with makes room, unless that was a slip.
+            // A resolved report no longer counts against the limit, unless it is reopened.
             let done = try #require(all.first)
             try await blog.moderation.resolve(report: done.id, by: alice)
             try await blog.moderation.reopen(report: done.id, by: alice)
@@ -170,7 +170,7 @@ struct ModerationTests {
             let open = try await blog.moderation.reports(for: alice).reports
             #expect(open.map(\.id) == [last] && open.map(\.comment) == ["very rude"])
             #expect(Set(open.flatMap(\.posts)) == [first, second])
-            // Of the person, and not of a post.
+            // A report about the person, and not about a post.
             for _ in 0..<2 { _ = try await report([], "always") }
             #expect(try await blog.moderation.reports(for: alice).reports.count == 2)
         }
@@ -212,7 +212,7 @@ struct ModerationTests {
             }
             try await blog.moderation.resolveReports(about: "somebody", by: bob)
 
-            // Where there are two admins, neither looks after themselves.
+            // With two admins, neither handles reports about themselves.
             _ = try await blog.accounts.change("carol", byOperator: "a test", role: .admin)
             let carol = try await test.signIn("carol")
             #expect(try await seen(by: alice) == [["bob", "carol"], ["bob", "carol"]])

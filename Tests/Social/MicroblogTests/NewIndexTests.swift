@@ -6,7 +6,7 @@ import TupleSpace
 struct NewIndexTests {
     private static let names: [AccountName] = ["alice", "bob", "carol", "mallory"]
 
-    /// What one of them does next, of which something may be refused.
+    /// Performs the next action of one of the users. Some actions may be refused.
     private func act(
         _ test: TestMicroblog, as users: [SignedInUser], _ posts: inout [(id: TupleID, author: SignedInUser)],
         _ random: inout SeededGenerator

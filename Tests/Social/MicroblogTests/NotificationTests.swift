@@ -42,7 +42,7 @@ struct NotificationTests {
             let post = try await blog.posts.post(.init(message: "one"), as: bob)
             try await blog.posts.mark(post, .boost, true, as: carol)
             try await blog.posts.edit(post, "two", PostDetails(), as: bob)
-            // What answers others is half a conversation.
+            // A reply to somebody else is half a conversation.
             let other = try await blog.posts.post(.init(message: "x"), as: try await test.signIn("mallory"))
             _ = try await blog.posts.post(.init(message: "y", answers: other), as: bob)
             let told = try await blog.notifications.notifications(of: carol, StatusPage())
@@ -54,7 +54,8 @@ struct NotificationTests {
                 let there = try await second.notifications.notifications(of: carol, StatusPage())
                 #expect(there.map(\.notification) == told.map(\.notification))
             }
-            // Another wish about him changes nothing. Whom he sends away, and who takes a boost back, is told no more.
+            // Another setting about him changes nothing. A removed follower, and a user who undoes a boost, are no
+            // longer notified.
             func expectTold(_ kinds: [Notification.Kind]) async throws {
                 let next = Microblog(store: test.store)
                 try await test.following(next) {
@@ -194,7 +195,7 @@ struct NotificationTests {
             }
             policy.actions[.notFollowers] = .drop
             try await blog.notifications.setNotificationPolicy(policy, of: carol)
-            // Whom she accepted she hears.
+            // She is notified by the people whom she accepted.
             #expect(try await told() == ["mallory", "mallory"])
         }
     }
@@ -268,7 +269,7 @@ struct NotificationTests {
                 try await [unread(), unread([]), blog.notifications.notifications(of: carol, StatusPage()).count] == [
                     2, 2, 2,
                 ])
-            // Nor is there a page with nothing on it, behind which apps look no further.
+            // Nor is there an empty page, after which apps would look no further.
             _ = try await blog.posts.post(.init(message: "@carol more tea"), as: bob)
             let page = try await blog.notifications.notificationGroups(
                 of: carol, only: .init(), together: Notification.Kind.grouped, StatusPage(limit: 1))

@@ -5,7 +5,8 @@ import TupleSpace
 
 @testable import Microblog
 
-/// Each picture here has some hundred bytes, and the disk room for some of them beside the part of moderators and admins.
+/// Each picture here has some hundred bytes, and the disk has space for some of them beside the part of moderators and
+/// admins.
 @Suite("Room for pictures")
 struct PictureRoomTests {
     /// - bytes: as many as the file has.
@@ -83,7 +84,7 @@ struct PictureRoomTests {
             await expectProblem(.notAllowed) { _ = try await blog.moderation.deletePictures(of: "alice", by: bob) }
             let (count, isAll) = try await blog.moderation.deletePictures(of: "bob", by: alice)
             #expect(count == 1 && isAll)
-            // Without a wait: the next one may need the room.
+            // Without a wait: the next one may need the space.
             try await eventually("the profile's is left") { blog.pictures.pictureUsage(of: "bob").count == 1 }
             #expect(try await blog.timelines.statuses(.everything, StatusPage(), for: nil).statuses.count == 1)
 

@@ -4,7 +4,7 @@ import Pictures
 import Testing
 import TupleSpace
 
-/// A picture's number tells when it came: whoever knows that has few to try.
+/// A picture's id contains the time of its upload, so somebody who knows that time has few ids to try.
 @Suite("Who sees a picture")
 struct PictureTests {
     private static let gif = Array(smallGIF().utf8)
@@ -22,7 +22,7 @@ struct PictureTests {
         return try await test.microblog.posts.post(draft, as: user)
     }
 
-    /// By what stands in a page.
+    /// The signature in a picture's address, as a page has it.
     private func signature(_ address: String?) -> String? {
         address?.firstMatch(of: #/^\/media\/\d+\?key=([\w-]{16})$/#).map { String($0.1) }
     }
@@ -78,7 +78,7 @@ struct PictureTests {
             #expect(try await blog.pictures.picture(image.id, key: nil, for: nil) != nil)
             details.images = []
             try await blog.posts.edit(id, "look", details, as: bob)
-            // Also for a server that has just started.
+            // The same holds for a server that has just started.
             let next = Microblog(store: test.store)
             let following = Task { await next.run() }
             defer { following.cancel() }

@@ -32,7 +32,7 @@ struct PicturesOfPostsTests {
             #expect(try await blog.pictures.image(loose.id) == nil)
             #expect(try await blog.pictures.image(image.id) != nil)
 
-            // Of two posts that show it, one goes.
+            // Two posts show it, and one is deleted.
             let twin = try await blog.posts.post(draft, as: carol)
             _ = try await blog.posts.delete(twin, as: carol)
             await test.letLooseImagesGo()
@@ -41,7 +41,7 @@ struct PicturesOfPostsTests {
             _ = try await blog.posts.delete(post, as: carol)
             draft.details.images = try await blog.pictures.images([image.id], of: carol)
             let anew = try await blog.posts.post(draft, as: carol)
-            // What a moderator deletes is gone.
+            // The picture of a post that a moderator deletes is gone at once.
             _ = try await blog.posts.delete(anew, as: try await test.signIn("alice"))
             #expect(try await blog.pictures.image(image.id) == nil)
         }

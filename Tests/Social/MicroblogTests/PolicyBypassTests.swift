@@ -2,8 +2,8 @@
 import Testing
 import TupleSpace
 
-/// What somebody would try who wants more than their rights, by the tuplespace's own doors: nothing of the microblog's code stands there, only
-/// the policies.
+/// Attempts to exceed one's rights through the tuplespace's own interfaces. None of the microblog's code runs there,
+/// only the policies.
 @Suite("Ways around rights")
 struct PolicyBypassTests {
     private func expectRefused(
@@ -25,7 +25,7 @@ struct PolicyBypassTests {
                 await expectRefused("\(space)") {
                     _ = try await nobody.write(Tuple([.string(""), .string(""), .string("")]), to: space, key: nil)
                 }
-                // Where it depends on the tuple none matches.
+                // A policy that depends on the tuple lets no tuple match.
                 let taken = try? await nobody.takeAll(Template([.any, .any, .any]), from: space, page: Page(limit: 9))
                     .tuples
                 #expect(taken?.isEmpty ?? true, "\(space)")
@@ -154,7 +154,7 @@ struct PolicyBypassTests {
             }
             try await blog.site.change("board", .reader("carol", true), by: "alice")
             #expect(try await blog.timelines.status(secret, for: "carol").original.post.message == "between us")
-            // What answers it stays there, whatever it has in it.
+            // Replies to it stay in the topic, whatever hashtags they have.
             try await blog.site.change("board", .poster("carol", true), by: "alice")
             for message in ["see #12", "see #tea"] {
                 let answer = try await blog.posts.post(.init(message: message, answers: secret), as: carol)
@@ -197,7 +197,7 @@ struct PolicyBypassTests {
             ] as [[Value]] {
                 last = try await mallory.write(Tuple(fields), to: "relations", key: nil).position
             }
-            // To take back what was never so changes nothing either.
+            // Removing a false claim changes nothing either.
             let reply = Template([.literal(.string("reply")), .literal(.string("mallory")), .any, .any, .any])
             #expect(try await mallory.takeAll(reply, from: "relations", page: Page(limit: 9)).tuples.count == 2)
             _ = try await blog.posts.post(.init(message: "later", answers: answer), as: bob)
@@ -222,7 +222,7 @@ struct PolicyBypassTests {
                     _ = try await mallory.write(Tuple(fields), to: "relations", key: nil)
                 }
             }
-            // Behind all of those.
+            // A real like, after all the forged ones.
             try await blog.posts.mark(post, .favourite, true, as: bob)
             let page = StatusPage(limit: 1)
             #expect(try await blog.notifications.notifications(of: carol, page).map(\.account.name) == ["bob"])
@@ -256,7 +256,7 @@ struct PolicyBypassTests {
                     _ = try await mallory.take(last, from: "relations")
                 }
             }
-            // Comes behind all of that.
+            // This tuple reaches the index after all the others.
             let mark = try await mallory.write(
                 Tuple([.string("follow"), .string("mallory"), .string("bob")]), to: "relations", key: nil)
             _ = try await mallory.write(Post.tuple(user: "mallory", topic: "end", message: "x"), to: "blog", key: nil)
@@ -317,7 +317,7 @@ struct PolicyBypassTests {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             try await blog.site.change("board", .isPrivate(true), by: "a test")
-            // Nor do those who look after it have to know how it is written.
+            // Nor do admins have to know its spelling.
             try await blog.site.change("BOARD", .reader("CAROL", true), by: "a test")
             #expect(try await blog.site.rights(of: "Board").readers == ["carol"])
             #expect(try await blog.site.topicsForSome() == ["board"])
@@ -350,7 +350,7 @@ struct PolicyBypassTests {
             try await blog.site.change("kontor", .restricted(false), by: "a test")
             #expect(try await blog.site.topicsForSome() == ["board"])
 
-            // What was written before it was private, or by an operator.
+            // A post that was written before the topic was private, or by an operator.
             let old = Post.tuple(user: "bob", topic: "Board", message: "bonuses")
             let id = try await test.store.acting(as: .operator).write(old, to: "blog", key: nil).id
             try await eventually("the index has heard") { blog.index.read { $0.posts[id.rawValue] != nil } }
@@ -359,7 +359,7 @@ struct PolicyBypassTests {
             }
             #expect(blog.accounts.counts(of: "bob").posts == 0)
 
-            // What is taken along and brought back adds nothing.
+            // Importing the same post again adds nothing.
             var export = AccountExport()
             export.posts = [.init(time: nil, topic: "Board", message: "salaries")]
             #expect(try await blog.importData(export, as: bob).posts == 0)
@@ -381,7 +381,7 @@ struct PolicyBypassTests {
     func extremeNumbers() async throws {
         try await TestMicroblog.use { test in
             let (blog, mallory) = (test.microblog, try await test.signIn("mallory"))
-            // Told to everybody who looks on at that moment.
+            // Streams pass these on to everybody who listens at that moment.
             for post in [0, -1] as [Int64] {
                 let reply = Tuple([.string("reply"), .string("mallory"), .int(post), .int(1), .string("carol")])
                 _ = try await test.raw("mallory").write(reply, to: "relations", key: nil)

@@ -183,7 +183,7 @@ struct PollTests {
             let fact = Fact.details(by: "mallory", post: id.rawValue, details)
             let written = try await mallory.write(Tuple(fact.fields), to: fact.space, key: nil)
             _ = try await mallory.take(written.id, from: fact.space)
-            // Of the same space, so that this is heard later.
+            // A like is in the same space, so the index has the earlier tuples once it has this one.
             try await blog.posts.mark(id, .favourite, true, as: test.signIn("bob"))
             blog.index.endPolls(upTo: Self.now + 300_000)
             #expect(

@@ -78,7 +78,7 @@ struct QuoteTests {
             try await expect([quote], .accepted)
             try await blog.posts.edit(post, "Lady Grey", PostDetails(), as: bob)
             #expect(try await told(carol) == [.quotedUpdate])
-            // Whoever is also mentioned is told of that only.
+            // A user who is also mentioned gets only the mention.
             let second = try await blog.posts.post(draft("@bob yes", quoting: post, .private), as: carol)
             #expect(try await told(bob) == [.mention, .quote])
             try await blog.posts.delete(second, as: carol)

@@ -3,7 +3,7 @@ import Synchronization
 import Testing
 import TupleSpace
 
-/// What is looked at may be over when something is done about it. Then it is not done.
+/// An action must fail if its precondition changes before it commits.
 @Suite("At the same moment")
 struct RaceTests {
     private func tokens(_ test: TestMicroblog) async throws -> [TokenRecord] {
@@ -42,7 +42,7 @@ struct RaceTests {
                 _ = try await blog.sessions.changePassword(of: $0, from: $1, to: "what a thief would like")
             }
             #expect(try await tokens(test).isEmpty)
-            // Whoever looks after the place has the last word.
+            // The admin has the last word.
             _ = try await test.microblog.sessions.signIn(name: "alice", password: password, application: "")
         }
     }

@@ -37,7 +37,7 @@ struct RepeatedTupleTests {
         }
     }
 
-    /// What the index knows of a post.
+    /// The index's data about a post, as text.
     private func view(_ post: UInt64, in state: BlogIndex.State) -> [String] {
         let (claims, quotes, edits) = (state.claims(of: post), state.quotes[post], state.edits(of: post))
         var answers: [UInt64] = []

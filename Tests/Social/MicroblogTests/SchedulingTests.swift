@@ -138,7 +138,7 @@ struct SchedulingTests {
                 try await eventually("it knows of it") { other.posts.scheduledPosts(StatusPage(), of: bob).count == 1 }
                 store.gate.open(false)
                 _ = try await blog.posts.reschedule(later.id, to: time + Self.hour, as: bob)
-                // Whoever does something there waits until it has heard of that.
+                // An action there waits until the server's index has applied it.
                 let opening = Task {
                     try await Task.sleep(for: .milliseconds(20))
                     store.gate.open(true)

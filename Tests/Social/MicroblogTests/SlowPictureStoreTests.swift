@@ -6,7 +6,7 @@ import TupleSpace
 
 @testable import Microblog
 
-/// A store that takes blobs, but answers only when the test says so.
+/// A store that takes blobs, but responds only when the test says so.
 private final class SlowBlobs: BlobStore {
     private struct State {
         var waiting: [CheckedContinuation<Void, Never>] = []

@@ -42,8 +42,8 @@ struct TestMicroblog {
         try await body(test)
     }
 
-    /// Another server's, which follows the same tuples meanwhile.
-    /// - late: by which it hears of them; nil: as all.
+    /// Runs another server's microblog, which follows the same tuples meanwhile.
+    /// - late: the store through which it learns of them; nil for the usual one.
     func following(
         _ blog: Microblog, _ late: (any SharedTupleStore)? = nil, _ body: () async throws -> Void
     ) async throws {
@@ -60,10 +60,10 @@ struct TestMicroblog {
         try await microblog.sessions.signIn(name: name, password: Self.password, application: "a test").user
     }
 
-    /// So much time passes at once that images go which nothing shows.
+    /// Lets so much time pass at once that unused images are deleted.
     func letLooseImagesGo() async { await store.pass(milliseconds: microblog.pictures.looseImageMilliseconds) }
 
-    /// What somebody sees who has only the tuplespace.
+    /// The tuplespace as this user sees it, without the microblog.
     func raw(_ name: String?) -> any TupleStore { store.acting(as: name.map { .user($0) } ?? .anonymous) }
 }
 
@@ -89,7 +89,7 @@ func eventually(_ what: String, _ condition: () async throws -> Bool) async thro
     Issue.record("never came true: \(what)")
 }
 
-/// That something is refused, and for what kind of reason.
+/// Expects that something is refused with this kind of error.
 func expectProblem(
     _ kind: BlogError.Kind, _ comment: Comment? = nil, sourceLocation: SourceLocation = #_sourceLocation,
     _ body: () async throws -> Void

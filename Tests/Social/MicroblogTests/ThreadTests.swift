@@ -4,7 +4,7 @@ import TupleSpace
 
 @Suite("Threads, of which a page shows a part")
 struct ThreadTests {
-    /// Posts that answer each other, the first by bob and the others by carol.
+    /// Posts that reply to each other, the first by bob and the others by carol.
     private func chain(of count: Int, _ test: TestMicroblog) async throws -> [TupleID] {
         let (blog, carol) = (test.microblog, try await test.signIn("carol"))
         var ids = [try await blog.posts.post(.init(message: "1"), as: try await test.signIn("bob"))]
@@ -55,7 +55,7 @@ struct ThreadTests {
             for (post, count) in [(ids[0], 1), (ids[40], 1), (answer, 0)] {
                 #expect(try await new(below: post) == count)
             }
-            // Nobody hears of their own answers. Carol mutes mallory, and can read bob's secret.
+            // Nobody hears of their own replies. Carol mutes mallory, and can read bob's secret.
             for (reader, count) in [("mallory", 0), ("carol", 1), ("bob", 1)] as [(AccountName, Int)] {
                 #expect(try await new(below: ids[0], reader) == count, "\(reader)")
             }

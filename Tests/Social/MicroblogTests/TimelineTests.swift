@@ -21,18 +21,18 @@ struct TimelineTests {
             _ = try await blog.posts.post(.init(message: "carol has #tea"), as: carol)
             _ = try await blog.posts.post(.init(message: "to carol", answers: other), as: bob)
             try await blog.posts.mark(other, .boost, true, as: bob)
-            // By another door, with its word in it.
+            // A raw tuple, with the hashtag in its text.
             _ = try await test.raw("mallory").write(
                 Post.tuple(user: "mallory", topic: "x", message: "raw #TEA"), to: "blog", key: nil)
             let expected = ["raw #TEA", "by carol", "carol has #tea", "by bob", "by me"]
             try await eventually("the raw post is indexed") {
                 try await messages(blog.timelines.statuses(.home, StatusPage(), for: "alice")) == expected
             }
-            // What streams tell is what the timeline has.
+            // Streams and the timeline agree.
             let home = Set(try await blog.timelines.statuses(.home, StatusPage(), for: "alice").statuses.map(\.id))
             for status in try await blog.timelines.statuses(.everything, StatusPage(), for: nil).statuses {
                 let isPresent = blog.timelines.isAtHome(status.id, by: status.account.name, for: "alice")
-                // Passed on, it is there as that.
+                // A boosted post appears as the boost.
                 #expect(isPresent == home.contains(status.id), "\(status.original.post.message)")
             }
             try await blog.relationships.relate("bob", .mute, true, as: alice)
@@ -40,7 +40,7 @@ struct TimelineTests {
                 try await messages(blog.timelines.statuses(.home, StatusPage(), for: "alice")) == [
                     "raw #TEA", "carol has #tea", "by me",
                 ])
-            // That is said of conversations.
+            // Only conversations are shown as muted.
             #expect(try await !blog.timelines.status(first, for: "alice").original.post.isMuted)
         }
     }
@@ -89,7 +89,7 @@ struct TimelineTests {
             let old = try await blog.posts.post(.init(message: "old"), as: bob)
             let gone = try await blog.posts.post(.init(message: "gone"), as: carol)
             try await blog.posts.mark(gone, .boost, true, as: bob)
-            // By a door that knows nothing of what was passed on.
+            // A raw take, which knows nothing of the boost.
             _ = try await test.raw("carol").take(gone, from: "blog")
             try await eventually("the one before it is the newest") {
                 try await blog.timelines.statuses(.home, StatusPage(limit: 1), for: "alice").statuses.map(\.id) == [old]
@@ -231,7 +231,7 @@ struct TimelineTests {
             }
             let (above, below) = try await blog.timelines.context(of: ids[20], for: nil)
             #expect(above.map(\.id) == Array(ids[..<20]) && below.map(\.id) == Array(ids[21...]))
-            // The first answers the last.
+            // The first replies to the last.
             let ring = Tuple([
                 .string("reply"), .string("bob"), .int(Int64(ids[0].rawValue)), .int(Int64(ids[39].rawValue)),
                 .string("bob"),

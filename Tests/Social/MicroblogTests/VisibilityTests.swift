@@ -185,7 +185,7 @@ struct VisibilityTests {
             await expectProblem(.notAllowed) { try await blog.posts.mark(direct, .boost, true, as: carol) }
             try await blog.posts.mark(unlisted, .boost, true, as: carol)
 
-            // An answer is for whom it answers, named or not.
+            // The author of the parent can read a reply, whether or not it names them.
             var answer = Draft(message: "thank you", answers: direct)
             answer.visibility = .direct
             let id = try await blog.posts.post(answer, as: carol)
@@ -235,7 +235,7 @@ struct VisibilityTests {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
             try await blog.site.change("news", .restricted(true), by: "a test")
-            // Whatever letters its name has, whoever may post there may do so with a warning, too.
+            // A poster may also post with a warning, however the topic is spelled.
             let ball = "Fu\u{DF}ball"
             for change in [TopicChange.restricted(true), .poster("bob", true)] {
                 try await blog.site.change(ball, change, by: "a test")
@@ -328,7 +328,7 @@ struct VisibilityTests {
                 try await blog.timelines.statuses(.everything, StatusPage(), for: "mallory").statuses.map(\.id) == [
                     answer
                 ])
-            // Whoever looks after the place sees both.
+            // An admin sees both.
             #expect(try await blog.timelines.statuses(.everything, StatusPage(), for: "alice").statuses.count == 2)
         }
     }
@@ -346,7 +346,7 @@ struct VisibilityTests {
             draft.message = "at the same moment"
             let other = try await blog.posts.post(draft, as: bob)
             #expect(other != old && other.milliseconds == old.milliseconds)
-            // Services tell the second only, and what answers a post is later.
+            // Other services export only the second, and a reply must be later than its parent.
             (draft.message, draft.answers) = ("an answer within a second", other)
             let answer = try await blog.posts.post(draft, as: bob)
             #expect(try await blog.timelines.context(of: other, for: nil).descendants.map(\.id) == [answer])

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Pictures
 
-/// Whatever was accepted must decode to all its pixels. Where libvips is missing, only the sizes are compared.
+/// Every accepted picture must decode to all its pixels. Without libvips, only the sizes are compared.
 @Suite("Pictures that are damaged, or of which a part is missing")
 struct DamagedPictureTests {
     private static let shown: [Sample] = [.photo, .progressive, .printed, .web, .transparent, .moving]

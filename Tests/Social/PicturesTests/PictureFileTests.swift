@@ -73,7 +73,7 @@ struct PictureFileTests {
         let colours = chunk("gAMA", [0, 0, 1, 2])
         let told = png(chunk("eXIf", place) + colours + chunk("iTXt", place), chunk("tEXt", place))
         #expect(try PictureFile(told + place).bytes == png(colours))
-        // Which side is up stays, also here: with a checksum, by which browsers believe it.
+        // The orientation is kept here, too, with a checksum that browsers accept.
         let upright: [UInt8] =
             Array("MM\0*".utf8) + [0, 0, 0, 8, 0, 1, 0x01, 0x12, 0, 3, 0, 0, 0, 1, 0, 6, 0, 0, 0, 0, 0, 0]
         let turned = upright.prefix(9) + [2] + upright[10..<22] + [0x88, 0x25, 0, 4, 0, 0, 0, 1, 0, 0, 0, 38] + place

@@ -14,7 +14,7 @@ private func built(_ name: String) -> String {
 
 @Suite("The sandbox in which pictures are decoded")
 struct PictureSandboxTests {
-    /// What a process says that tries it, and what the log says of its end.
+    /// The output of a process that attempts the action, and the log's line about its end.
     /// - service: how the service is limited in which it runs, see `Tests/Support/ServiceFilter`.
     private func attempt(_ what: String, _ number: Int32 = 0, service: String? = nil) -> (said: String, logged: String)
     {
@@ -51,7 +51,7 @@ struct PictureSandboxTests {
         let (known, here) = (try #require(await sandboxed.abilities()), await plain.abilities())
         #expect(
             known.sandbox == [.calls, .files] && known.formats == here?.formats && known.hasSizes == here?.hasSizes)
-        // Also of what is none, which libraries like to compare with all that they know.
+        // This includes files that are no pictures, which libraries compare with all formats that they know.
         let files = try [sample.bytes, Array(sample.bytes.dropFirst())].map { try TemporaryFile($0, in: "/tmp") }
         func result(_ processor: PictureProcessor, _ file: TemporaryFile, _ request: PictureRequest) async -> String {
             do { return "\(try await processor.process(file, request))" } catch { return "\(error)" }

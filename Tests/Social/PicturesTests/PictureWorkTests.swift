@@ -4,7 +4,7 @@ import Testing
 
 @testable import Pictures
 
-/// Where libvips is missing there is nothing to be tested.
+/// These tests need libvips.
 @Suite("What becomes of a picture", .enabled(if: VipsImage.isPresent))
 struct PictureWorkTests {
     private func make(_ sample: Sample, _ request: PictureRequest = PictureRequest(.post)) throws -> ProcessedPicture {
@@ -121,7 +121,7 @@ struct PictureWorkTests {
         #expect(heavy.width == 400 && heavy.bytes.count <= ProcessedPicture.avatarByteLimit)
         let small = try make(.photo, PictureRequest(.avatar)).full
         #expect(small.width == 32 && small.height == 32)
-        // What was made is right as it is, and is not made again.
+        // A processed picture fits already, and is not processed again.
         for (use, width, height) in [(PictureRequest.Use.avatar, 640, 420), (.avatar, 90, 300), (.header, 300, 900)] {
             let file = WrittenPicture.png(width: width, height: height) { _, row in [UInt8(row % 256), 9, 9, 255] }
             let made = try PictureWork.run(file, PictureRequest(use))
@@ -156,7 +156,7 @@ struct PictureWorkTests {
         // An earlier release took it, and it stays.
         let kept = PictureRequest(.post, keepsFile: true)
         #expect(try PictureWork.run(photo.dropLast(20), kept).full.bytes == [])
-        // A photo that moves has a film behind it, and some cameras leave out the mark at the end.
+        // A photo that moves has a film after it, and some cameras leave out the mark at the end.
         for file in [photo + photo, Array(photo.dropLast(2))] {
             #expect(try PictureWork.run(file, PictureRequest(.post)).full.width == 32)
         }

@@ -45,7 +45,7 @@ struct WebPushTests {
         #expect(try message.draft(Array("I am the walrus".utf8)) == Array(expected))
     }
 
-    /// - Returns: what the token says, if our key has signed it.
+    /// - Returns: the token's claims, if our key has signed it.
     private func claims(_ token: Substring, _ key: String) throws -> String {
         let parts = token.split(separator: ".").map(String.init)
         let publicKey = try P256.Signing.PublicKey(x963Representation: try Self.bytes(key.replacing("=", with: "")))

@@ -1,7 +1,7 @@
 import Synchronization
 import TupleSpace
 
-/// A store that answers some requests with `busy`, as an overloaded cluster does.
+/// A store that responds to some requests with `busy`, as an overloaded cluster does.
 struct BusyStore: SharedTupleStore, TupleStoreWrapper {
     private final class Refusals: Sendable {
         let state = Mutex<(text: String, left: Int, count: Int)>(("", 0, 0))

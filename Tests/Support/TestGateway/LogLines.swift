@@ -1,7 +1,7 @@
 import Logging
 import Synchronization
 
-/// What a server logs, a line each: the level, the message and its fields.
+/// A server's log, one line for each entry: the level, the message and its fields.
 final class LogLines: Sendable {
     private let lines = Mutex<[String]>([])
     var all: [String] { lines.withLock { $0 } }

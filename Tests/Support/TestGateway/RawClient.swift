@@ -63,7 +63,7 @@ struct RawClient: Sendable {
         return lines.joined(separator: "\r\n") + "\r\n\r\n"
     }
 
-    /// Returns when the server has seen all that has come to it by now.
+    /// Returns when the server has seen everything that has arrived by now.
     func settle() async throws {
         for loop in MultiThreadedEventLoopGroup.singleton.makeIterator() {
             // Between two of these it looks at its connections.

@@ -6,9 +6,9 @@ final class TestBrowser {
     let name: String
     private var cookies: [(name: Substring, value: Substring)] = []
     var cookie: String { cookies.map { "\($0.name)=\($0.value)" }.joined(separator: "; ") }
-    /// With every request, such as from where it comes.
+    /// Headers for every request, such as the client's address.
     private let always: [String: String]
-    /// Where the last form led that said what came of it, with the place on that page.
+    /// The page to which the last form with a notice led, with its fragment.
     private(set) var ledTo = ""
     static let password = "a horse on the battery"
 
@@ -37,7 +37,7 @@ final class TestBrowser {
         return more.merging(own) { a, _ in a }
     }
 
-    /// - Returns: where a form leads to a page that says what came of it, that page.
+    /// - Returns: the page with the notice, if the form leads to one.
     func send(_ path: String, _ fields: [(String, String)], headers more: [String: String] = [:]) async throws
         -> RawClient.Reply
     {
@@ -62,7 +62,7 @@ final class TestBrowser {
         }
     }
 
-    /// What forms of this session bear.
+    /// The token that the forms of this session carry.
     func token() async throws -> String {
         try String(#require(try await get("/account").body.firstMatch(of: #/name="token" value="([^"]+)"/#)?.1))
     }

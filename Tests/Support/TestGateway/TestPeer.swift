@@ -12,7 +12,8 @@ import TupleJSON
 import TupleSpace
 import WebBasics
 
-/// Other servers, all in one receiver on loopback. Each host that is mapped to it has everybody whom somebody asks for, and all have the same key.
+/// Other instances, all in one receiver on loopback. Each host that is mapped to it has everybody whom somebody asks
+/// for, and all have the same key.
 final class TestPeer: Sendable {
     /// An activity that came to an inbox.
     struct Arrival: Sendable {
@@ -27,8 +28,8 @@ final class TestPeer: Sendable {
     private let key: SigningKey
 
     /// - Parameters:
-    ///   - pause: before each usual answer.
-    ///   - answer: returns nil for the usual answer.
+    ///   - pause: before each usual response.
+    ///   - answer: returns nil for the usual response.
     static func start(
         after pause: Duration = .zero, _ answer: @escaping Answer = { _, _ in nil }
     ) async throws -> TestPeer {
@@ -45,7 +46,7 @@ final class TestPeer: Sendable {
 
     private init(_ receiver: Receiver, _ key: SigningKey) { (self.receiver, self.key) = (receiver, key) }
 
-    /// Names only hosts that lead here. A test that asked for any other name would reach a real server.
+    /// Names only hosts that lead here. A test that asked for any other name would reach a real instance.
     func hosts(_ names: [String]) -> [OutgoingHost] {
         names.compactMap { OutgoingHost("\($0)=http://127.0.0.1:\(receiver.port)") }
     }
@@ -107,7 +108,7 @@ final class TestPeer: Sendable {
 
     // MARK: - Activities
 
-    /// Sends an activity by somebody here to an inbox of our server.
+    /// Sends an activity by one of the peer's actors to an inbox of our server.
     /// - Parameter sign: false to leave the signature out.
     func send(
         _ type: String, _ object: JSON, by name: String = "bea", at host: String = "b.example", id: String? = nil,
@@ -140,7 +141,7 @@ final class TestPeer: Sendable {
             body: String(decoding: activity.bytes, as: UTF8.self))
     }
 
-    /// Asks our server for a document. The request is signed by somebody here.
+    /// Asks our server for a document. The request is signed by one of the peer's actors.
     func ask(
         _ path: String, by name: String = "bea", at host: String = "b.example", _ client: RawClient
     ) async throws -> RawClient.Reply {
@@ -172,7 +173,7 @@ struct FederatedSite {
     let app: Application
 
     /// Runs a server while the closure runs.
-    /// - Parameter hosts: the names of the other servers.
+    /// - Parameter hosts: the names of the other instances.
     static func use(
         _ peer: TestPeer, hosts: [String] = ["b.example"], store: any SharedTupleStore = InMemoryTupleStore(),
         configured: (inout GatewayConfiguration) -> Void = { _ in }, _ body: (FederatedSite) async throws -> Void
@@ -228,7 +229,7 @@ struct FederatedSite {
 let documentHeaders = ["Accept": "application/activity+json", "Host": "blog.example"]
 
 extension RawClient {
-    /// Asks for a document as other servers do.
+    /// Asks for a document as other instances do.
     func document(_ path: String, headers: [String: String] = [:]) async throws -> JSON {
         let reply = try await get(path, headers: documentHeaders.merging(headers) { _, new in new })
         try #require(reply.status == 200, "\(path): \(reply)")

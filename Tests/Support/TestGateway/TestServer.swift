@@ -11,15 +11,15 @@ import ZeroMQ
 
 /// A cluster of three in which nothing happens.
 struct FakeCluster: ClusterView {
-    /// Who answers.
+    /// The server that responds.
     var server = "a"
     var leader: String? = "b"
     var isCutOff = false
-    /// Of a, b and c.
+    /// Whether a, b and c are reachable.
     var reachable = [true, true, false]
     /// Whether c only learns.
     var hasLearner = false
-    /// Of each.
+    /// The number of missing pictures on each server.
     var missingPictures: [UInt64?] = [0, 0, 0]
     /// How many milliseconds the clock of each is ahead.
     var clocks: [Int64?] = [0, 20, nil]
@@ -78,7 +78,7 @@ extension MemberStatus {
     }
 }
 
-/// What was asked of the fake cluster, and what it says to it.
+/// The actions that the fake cluster was asked for, and its outcome.
 actor FakeActions {
     var asked: [ClusterAction] = []
     var outcome = ClusterActionOutcome.done
@@ -99,7 +99,7 @@ func withServer(
 ) async throws {
     let (ports, source) = AsyncStream.makeStream(of: Int.self)
     var configuration = GatewayConfiguration(port: 0, heartbeat: heartbeat, stopTimeout: .seconds(30))
-    // Whoever asks at once for what was written before finds it.
+    // A request right after the start must find what was written before.
     if cluster.checks.allSatisfy(\.isOK), isWhole(store) { configuration.readyWithin = .seconds(60) }
     configuration.legacyTimeout = .seconds(60)
     configuration.setupSecret = "the secret"
@@ -135,7 +135,7 @@ func eventually(_ what: String, _ condition: () async throws -> Bool) async thro
     Issue.record("never came true: \(what)")
 }
 
-/// A store whose server can lose the majority: then its users can do nothing, and what the server knows it still knows.
+/// A store whose server can lose the majority: then its users can do nothing, but the server keeps its local data.
 final class BreakableStore: SharedTupleStore, TupleStoreWrapper {
     private let inner = InMemoryTupleStore()
     var base: any TupleStore { inner }
@@ -151,7 +151,7 @@ final class BreakableStore: SharedTupleStore, TupleStoreWrapper {
 struct FailingStore: SharedTupleStore, ChangeSource {
     var code: Failure.Code
     var page = Reply.tuples([], more: false)
-    /// Answers what can be answered without a majority, if there is one.
+    /// Serves the reads that need no majority, if it is set.
     var known: (any TupleStore)?
     private var failure: Failure { Failure(code, "a sentence about it") }
 
@@ -174,7 +174,7 @@ struct FailingStore: SharedTupleStore, ChangeSource {
         _ query: Query, consistency: Consistency
     ) async throws(Failure) -> (reply: Reply, position: Position) {
         if let known, consistency == .local { return try await known.ask(query, consistency: .local) }
-        // What a server without a majority still can: tell what it has.
+        // A server without a majority can still read its own data.
         guard case .readAll = query, consistency == .local else { throw failure }
         return (page, Position(index: 0, ordinal: 0))
     }

@@ -7,7 +7,7 @@ actor TestSocket {
         var opcode: UInt8
         var payload: [UInt8]
         var text: String { String(decoding: payload, as: UTF8.self) }
-        /// Of a close frame: its code and reason.
+        /// The code and reason of a close frame.
         var end: String {
             payload.count < 2
                 ? "" : "\(Int(payload[0]) << 8 | Int(payload[1])) " + String(decoding: payload[2...], as: UTF8.self)
@@ -21,7 +21,7 @@ actor TestSocket {
     private let channel: any Channel
     private var chunks: AsyncStream<ByteBuffer>.Iterator
     private var received: [UInt8] = []
-    /// The answer to the handshake.
+    /// The response to the handshake.
     private(set) var head = RawClient.Reply(status: 0, headers: [:], body: "")
 
     /// - Parameter headers: with those that a handshake has, or in their place; an empty value leaves one out.
@@ -96,7 +96,7 @@ actor TestSocket {
         return nil
     }
 
-    /// How the server ends the connection: code and reason. Answers as clients do.
+    /// How the server ends the connection: code and reason. Responds as clients do.
     func end() async -> String? {
         while let frame = await next() {
             if frame.opcode == Self.ping { try? await send(Self.pong, frame.payload) }

@@ -124,7 +124,7 @@ struct DeliveryTests {
             try await eventually("both are accepted") { peer.arrivals.count == 2 }
             isDown.value = true
             for number in 1...3 { _ = try await site.post("number \(number)") }
-            // The other server need not wait.
+            // The other instance need not wait.
             try await eventually("c.example has all") { peer.types(at: "c.example").count == 4 }
             isDown.value = false
             func texts() -> [String] {
@@ -262,7 +262,7 @@ struct DeliveryTests {
                 print("500 servers got a post within \(ContinuousClock.now - began)")
             }
             #expect(peer.arrivals.count { !$0.host.hasPrefix("silent") } == 2 * hosts.count)
-            // The cluster's records of silent servers do not grow with the posts.
+            // The cluster's records of unreachable instances do not grow with the posts.
             func records() async throws -> Int {
                 Int(try await server.count(HostRecord.template(), in: FederationSpaces.hosts).count)
             }

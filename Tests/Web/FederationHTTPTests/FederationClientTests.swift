@@ -15,7 +15,7 @@ import TupleSpace
 struct FederationClientTests {
     private static let site = SiteAddress("https://blog.example")
 
-    /// Fetches a document of a server that answers like this.
+    /// Fetches a document from an instance that responds like this.
     private func fetch(
         _ answer: @escaping TestPeer.Answer
     ) async throws -> (result: FetchResult, peer: TestPeer) {

@@ -118,7 +118,7 @@ struct FederationDocumentTests {
                 #expect(try await client.get(path, headers: documentHeaders).status == 401, "\(path)")
             }
             #expect(peer.requests.count { $0.target == "/users/bea" } == 1)
-            // Otherwise, two such servers would wait for each other's key.
+            // Otherwise, two such instances would wait for each other's key.
             #expect(try await client.get("/actor", headers: documentHeaders).status == 200)
             #expect(try await client.get("/.well-known/webfinger?resource=acct:ada@blog.example").status == 200)
             try await site.administer("block", [("host", "c.example")])
@@ -215,7 +215,7 @@ struct FederationDocumentTests {
             let post = try await site.post("still here")
             try await site.administer("off")
             try await eventually("the inbox is closed") { try await client.json("/inbox", "{}").status == 404 }
-            // Other servers need the key to believe that the follows have ended.
+            // Other instances need the key to believe that the follows have ended.
             _ = try await client.document("/users/ada")
             let page = try await client.get("/posts/\(post)", headers: documentHeaders)
             #expect(page.headers["content-type"]?.hasPrefix("text/html") == true)

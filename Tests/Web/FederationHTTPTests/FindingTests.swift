@@ -61,7 +61,7 @@ struct FindingTests {
         return parent.map { note.adding(["inReplyTo": .string($0)]) } ?? note
     }
 
-    /// Bea has written the notes 1 to 3. The second answers the first.
+    /// Bea has written the notes 1 to 3. The second replies to the first.
     private func startPeer() async throws -> TestPeer {
         let notes = [Self.note(1), Self.note(2, answering: "https://b.example/notes/1"), Self.note(3)]
         return try await TestPeer.start { request, _ in
@@ -110,7 +110,7 @@ struct FindingTests {
                 let relations = try await site.ask("GET", "/api/v1/accounts/relationships?id[]=\(bea)")
                 return relations.elements.first?["following"]?.isTrue == true
             }
-            // Nobody here has seen what this answers.
+            // This instance has not seen the parent of this reply.
             let answer = Self.note(9, answering: "https://b.example/notes/8")
             #expect(try await peer.send("Create", answer, to: site.client).status == 202)
             try await eventually("the post above it is wanted") { peer.requests.contains { $0.target == "/notes/8" } }

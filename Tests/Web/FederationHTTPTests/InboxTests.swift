@@ -68,7 +68,7 @@ struct InboxTests {
             #expect(try await client.json("/inbox", "{", headers: ["Host": "blog.example"]).status == 401)
             let long = JSON.string(String(repeating: "x", count: 300_000))
             #expect(try await peer.send("Follow", long, to: client).status == 413)
-            // Nobody here is concerned.
+            // No local user is concerned.
             #expect(try await peer.send("Like", "https://c.example/1", to: client).status == 202)
             #expect(try await peer.send("Follow", "https://blog.example/users/nobody", to: client).status == 202)
             #expect(try await peer.send("Delete", "https://b.example/users/bea", to: client).status == 202)
@@ -108,7 +108,8 @@ struct InboxTests {
             let reply = try await peer.send("Follow", ada, to: site.client)
             #expect(reply.status == 503 && reply.headers["retry-after"] != nil)
             isSilent.withLock { $0 = false }
-            // Our server remembers for ten seconds that it got no answer, and counts strangers who come back all the time.
+            // Our server remembers for ten seconds that it got no response, and counts strangers who come back all the
+            // time.
             try await eventually("the follow is taken") {
                 try await Task.sleep(for: .seconds(2))
                 return try await peer.send("Follow", ada, to: site.client).status == 202
@@ -128,7 +129,7 @@ struct InboxTests {
                     try #require(try await peer.send("Like", post, by: "dan", at: host, to: client).status == 202)
                 }
             }
-            // Somebody at the first server follows Ada.
+            // Somebody at the first instance follows Ada.
             #expect(try await peer.send("Like", post, by: "eve", to: client).status == 202)
             func fetches() -> Int { peer.requests.count { $0.method == "GET" && $0.header("Host") == "c.example" } }
             let before = fetches()
@@ -139,7 +140,7 @@ struct InboxTests {
 
     @Test("let in a thousand people of three servers who come at once, and each of them gets an answer")
     func manyFollowers() async throws {
-        // Other servers are not on the same machine.
+        // Other instances are not on the same machine.
         let peer = try await TestPeer.start(after: .milliseconds(20))
         let hosts = ["b.example", "c.example", "d.example"]
         try await FederatedSite.use(peer, hosts: hosts + ["e.example"]) { site in

@@ -62,7 +62,7 @@ struct CertificateRenewalTests {
             return try? PageCertificate(certificate: file, key: file)
         }
 
-        /// Asks any server for the answer to a challenge.
+        /// Asks any server for the response to a challenge.
         @Sendable func fetch(_ name: String, _ token: String) async throws -> String? {
             try await Microblog(store: store).site.answer(toChallenge: token)
         }

@@ -4,7 +4,7 @@ import TupleSpace
 
 @testable import TestGateway
 
-/// What not everybody may know is told to strangers by no list, address or stream.
+/// No list, address or stream reveals private data to strangers.
 @Suite("What strangers are not told")
 struct PrivateThingsTests {
     private func withBoard(
@@ -33,7 +33,7 @@ struct PrivateThingsTests {
         return (try id(reply), try path(reply))
     }
 
-    /// Where the first image of an answer is.
+    /// The path of the first image in a response.
     private func path(_ reply: RawClient.Reply) throws -> String {
         String(
             try #require(reply.body.firstMatch(of: #/"preview_url":"http:\/\/[^\/]+(\/media\/[^"]+)"/#)?.1, "\(reply)"))
@@ -67,11 +67,11 @@ struct PrivateThingsTests {
             #expect(try path(posted) == "/media/\(picture.id)")
             let shown = try await app.client.get("/media/\(picture.id)")
             #expect(shown.body == Self.dot && shown.headers["content-type"] == "image/gif")
-            // Whoever has it asks before long whether it is still there.
+            // A client that has the picture must soon ask whether it still exists.
             #expect(shown.headers["cache-control"] == "public, max-age=600, must-revalidate")
             let known = ["If-None-Match": try #require(shown.headers["etag"])]
             #expect(try await app.client.get("/media/\(picture.id)", headers: known).status == 304)
-            // For whoever writes it anew.
+            // The deleted post keeps its picture, so that its author can write it anew.
             let deleted = try await app.ask("DELETE", "/api/v1/statuses/\(id(posted))")
             #expect(try path(deleted) == picture.path)
             #expect(try await app.client.get("/media/\(picture.id)", headers: known).status == 404)

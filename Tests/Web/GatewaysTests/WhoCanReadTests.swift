@@ -28,7 +28,7 @@ struct WhoCanReadTests {
         }
     }
 
-    /// Somebody at a browser and in an app; without a name: whoever passes by.
+    /// Somebody at a browser and in an app; without a name: a visitor.
     private struct Reader {
         var browser: TestBrowser
         var app: Application?
@@ -42,7 +42,7 @@ struct WhoCanReadTests {
             return try await app.ask("GET", path).body
         }
 
-        /// What a stream tells, up to a post that ends it.
+        /// The events of a stream, up to a post that ends it.
         func listen(_ path: String) async throws -> RawConnection {
             let connection = try await browser.client.connect()
             let headers = app.map { ["Authorization": "Bearer \($0.token)"] } ?? [:]

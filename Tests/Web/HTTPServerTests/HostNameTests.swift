@@ -60,10 +60,10 @@ struct HostNameTests {
             #expect(await isTaken(names, host), "\(host)")
         }
         #expect(await !isTaken(names, "evil.example"))
-        // Pages say where they come from when they change something.
+        // Pages send their origin when they change something.
         #expect(await isTaken(names, "queue.example", .post))
         #expect(await !isTaken(names, "queue.example", .post, [.origin: "http://queue.example"]))
-        // Browsers say this only of what came by TLS, so there is a proxy.
+        // Browsers send this header only over TLS, so there is a proxy.
         #expect(await isTaken(names, "queue.example", .get, [.secFetchSite: "none"]))
     }
 

@@ -40,7 +40,7 @@ struct LimitTests {
             }
             let token = ("token", try await alice.token())
             _ = try await alice.send("/admin/sign-up", [("rule", "open"), token])
-            // What is wrong with a name or a password is no account, so it uses up none.
+            // An invalid name or password makes no account, so it does not count against the limit.
             let bob = somebody(client, "bob", at: "192.0.2.8")
             for _ in 0..<GatewayLimits.signUps {
                 let reply = try await bob.send("/signup", [("name", "bob"), ("password", "short")])
@@ -96,7 +96,7 @@ struct LimitTests {
             }
             #expect(try await signIn(somebody(client, "alice", at: "192.0.2.2")) == 303)
 
-            // From many addresses: then only who signed in before gets in, wherever they are.
+            // Guesses from many addresses: then only browsers that signed in before get in, wherever they are.
             for place in 0..<(GatewayLimits.wrongPasswordsForName / GatewayLimits.wrongPasswords) {
                 let elsewhere = somebody(client, "mallory", at: "198.51.100.\(place)")
                 for _ in 0..<GatewayLimits.wrongPasswords { _ = try await signIn(elsewhere, "a guess") }
@@ -223,7 +223,7 @@ struct LimitTests {
         #expect((0..<8).map { _ in enter(.wait, "a") }.count { $0 } == 4)
         #expect(enter(.wait, "b") && enter(.stream, "a"))
         held = []
-        // Where nobody is counted all are one.
+        // Without counting, all callers share one limit.
         #expect((0..<9).map { _ in enter(.wait, nil) }.count { $0 } == 8)
         held = []
         #expect(enter(.wait, "a"))
@@ -235,7 +235,7 @@ struct LimitTests {
         let (end, source) = AsyncStream.makeStream(of: Void.self)
         let order = Order()
         try await withThrowingTaskGroup(of: Void.self) { group in
-            // One is under way until the others wait.
+            // One is in flight until the others wait.
             group.addTask { try await turns.take("a") { for await _ in end {} } }
             try await eventually("one is checked") { await turns.running == 1 }
             for (number, who) in ["a", "a", "a", "b"].enumerated() {

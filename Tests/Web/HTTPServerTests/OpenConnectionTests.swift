@@ -41,7 +41,7 @@ struct OpenConnectionTests {
         #expect(!isOpen(slowest) && isOpen(slow))
         let last = try add(.served)
         #expect(!isOpen(slow) && !last.isExtra)
-        // All the others are being served: this one gets its answer, and no more.
+        // All the others are being served: this one gets its response, and no more.
         #expect(try add(.served).isExtra)
         #expect(isOpen(served) && isOpen(last) && isOpen(other))
     }

@@ -8,7 +8,7 @@ import TupleSpace
 @testable import HTTPServer
 @testable import TestGateway
 
-/// Port 80 of a place whose pages are at https, and the answers for certificate authorities.
+/// Port 80 of a site whose pages are at https, and the responses to certificate authorities.
 @Suite("The port without encryption")
 struct PlainPortTests {
     private func withPlainPort(

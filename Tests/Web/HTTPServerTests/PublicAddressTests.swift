@@ -139,7 +139,8 @@ struct PublicAddressTests {
             #expect(try await client.get("/@alice", headers: foreign).status == 421)
             try await eventually("the new one is recorded, too") { try await isKnown(2) }
         }
-        // Another server, which still has the former address. Both answer to both names, so that nobody is sent back and forth.
+        // Another server, which still has the former address. Both respond to both names, so that nobody is sent back
+        // and forth.
         var other = FakeCluster()
         other.server = "b"
         try await withPublicAddress(store, cluster: other) { client in

@@ -11,7 +11,7 @@ import Testing
 
 @Suite("Threads of the readers")
 struct ReadThreadTests {
-    /// Holds up whoever comes by until it is opened.
+    /// Blocks every caller until it is opened.
     private final class Gate: Sendable {
         private let semaphore = DispatchSemaphore(value: 0)
         private let held = Mutex(0)
@@ -26,7 +26,7 @@ struct ReadThreadTests {
         func open() { semaphore.signal() }
     }
 
-    /// Who was served, in order.
+    /// The served callers, in order.
     private final class Served: Sendable {
         private let all = Mutex<[String]>([])
         var names: [String] { all.withLock { $0 } }

@@ -71,7 +71,7 @@ struct RequestOriginTests {
         }
         #expect(try client([.forwardedFor: "192.0.2.1"]) == "192.0.2.1")
         #expect(try client([.forwardedFor: "192.0.2.1"], from: "198.51.100.9") == "198.51.100.9")
-        // What the client itself wrote stands on the left.
+        // The part that the client wrote itself is on the left.
         #expect(try client([.forwardedFor: "203.0.113.5, 192.0.2.1, 10.0.0.2"]) == "192.0.2.1")
         #expect(try client([.forwardedFor: "203.0.113.5, unknown, 10.0.0.2"]) == "10.0.0.2")
         #expect(try client([.forwardedFor: "[2001:db8::7]:4711"]) == "2001:db8::7")
@@ -96,7 +96,7 @@ struct RequestOriginTests {
         #expect(origin.baseURL == "http://a.example:7480" && !origin.isSecure)
         origin = originResolver.origin(request("a.example", secure), from: proxy)
         #expect(origin.baseURL == "https://a.example" && origin.isSecure)
-        // From anybody else it is nothing.
+        // The header counts for nothing if anybody else sends it.
         origin = originResolver.origin(request("a.example", secure), from: try address("192.0.2.1"))
         #expect(origin.baseURL == "http://a.example" && !origin.isSecure)
 

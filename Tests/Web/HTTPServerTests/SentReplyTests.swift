@@ -35,7 +35,7 @@ struct SentReplyTests {
     func reset() {
         func counts(state: UInt64, packets: UInt64 = 0, unsent: UInt64 = 0) -> TCPCounts {
             var info = TCPCounts.Info(repeating: 0)
-            // What stands in the same eight bytes does not matter.
+            // The other fields in the same eight bytes do not matter.
             (info[0], info[3], info[15], info[18]) = (0xff00 | state, 7 << 32 | packets, 80, 9 << 32 | unsent)
             return TCPCounts(info)
         }

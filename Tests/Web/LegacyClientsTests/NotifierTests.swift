@@ -122,7 +122,7 @@ struct NotifierTests {
                 for number in 0..<50 { try await write("alice", .int(Int64(number))) }
                 let told = await receiver.next(50)
                 #expect(Set(told).count == 50)
-                // What would come a second time came before this.
+                // A duplicate would have arrived before this.
                 try await write("alice", "end")
                 #expect(await receiver.next() == #"alice write ["alice","end"]"#)
             }

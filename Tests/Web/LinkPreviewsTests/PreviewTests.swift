@@ -48,7 +48,7 @@ struct PreviewTests {
         try await app.ask("GET", "/api/v1/statuses/\(post)/card").body
     }
 
-    /// Waits until so many previews are made or given up.
+    /// Waits until so many previews are made or have failed.
     private func waitUntilDone(_ count: UInt64, _ store: InMemoryTupleStore) async throws {
         let done = Template([.literal(.string("link preview")), .any, .literal(.string("done")), .any])
         try await eventually("\(count) links are done") {

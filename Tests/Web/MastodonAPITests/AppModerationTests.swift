@@ -39,7 +39,7 @@ struct AppModerationTests {
             #expect(try await hers.ask("GET", "/api/v1/admin/reports").status == 403)
             let bob = try id(try await hers.ask("GET", path + "?username=bob"))
             #expect(try await hers.ask("POST", "\(path)/\(bob)/action", #"{"type":"suspend"}"#).status == 403)
-            // Elsewhere, the app has the rights of an ordinary user.
+            // On other routes, the app has the rights of an ordinary user.
             let post = try id(try await his.ask("POST", "/api/v1/statuses", #"{"status":"mine"}"#))
             #expect(try await hers.ask("DELETE", "/api/v1/statuses/\(post)").status == 403)
             let own = try await hers.ask("GET", "/api/v1/accounts/verify_credentials").body

@@ -57,7 +57,7 @@ struct DiscoveryTests {
             let app = try await client.form(
                 "/api/v1/apps", [("client_name", "x"), ("redirect_uris", "app://x")], headers: old)
             #expect(app.status == 200, "\(app)")
-            // Whoever reads as somebody hears that they are nobody any more.
+            // A request that reads as a user learns that its token is no longer valid.
             #expect(try await client.get("/api/v1/timelines/public", headers: old).status == 401)
             #expect(try await client.get("/api/v1/instance/terms_of_service").status == 404)
         }

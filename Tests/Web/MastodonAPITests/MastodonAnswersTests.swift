@@ -4,7 +4,7 @@ import Testing
 
 @Suite("What clients of all ages ask for, and what is not to be had")
 struct MastodonAnswersTests {
-    /// Of alice's, under this name.
+    /// Gives the body an application of alice's with this name.
     private func withApplication(
         named name: String = "an app", _ body: (Application) async throws -> Void
     ) async throws {

@@ -91,7 +91,7 @@ struct MastodonTests {
                     reply.status == 403 && reply.body.contains("outside the authorized scopes"),
                     "\(method) \(path): \(reply)")
             }
-            // Nor is its token one of the tuplespace's own doors.
+            // Nor is its token valid at the tuplespace's own interfaces.
             let raw = try await app.client.json(
                 "/v1/spaces/blog/tuples", #"{"tuple":["alice","t","x"]}"#,
                 headers: ["Authorization": "Bearer \(app.token)"])

@@ -9,7 +9,7 @@ struct PersonalAPITests {
         var app: Application
         var id: String
 
-        /// - Returns: the body, of an answer with this status.
+        /// - Returns: the body, of a response with this status.
         @discardableResult
         func ask(
             _ method: String, _ path: String, _ body: String? = nil, status: Int = 200,

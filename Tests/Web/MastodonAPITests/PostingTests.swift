@@ -3,7 +3,7 @@ import Testing
 
 @testable import TestGateway
 
-/// What a post can be, for clients of the Mastodon API and on the page.
+/// The kinds of posts, for clients of the Mastodon API and on the page.
 @Suite("Polls, posts for later and conversations")
 struct PostingTests {
     private struct People {
@@ -167,7 +167,7 @@ struct PostingTests {
             }
             let refused = try await send(["yes & no"])
             #expect(refused.status == 422 && refused.body.contains("2 to 4 options"))
-            // Only that part of the form stands open which has something to mend.
+            // Only the part of the form that has an error is open.
             #expect(
                 refused.body.contains(#"value="yes &amp; no""#)
                     && refused.body.matches(of: /<details open>/).count == 1)

@@ -16,7 +16,7 @@ struct RemoteAPITests {
     private static let bea = TestPeer.id(of: "bea")
     private static let everybody = "https://www.w3.org/ns/activitystreams#Public"
 
-    /// A note by Bea as her server sends it.
+    /// A note by Bea as her instance sends it.
     /// - Parameters:
     ///   - audience: her followers or everybody, and the ids of mentioned people.
     ///   - published: milliseconds since 1970.

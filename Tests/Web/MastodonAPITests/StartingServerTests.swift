@@ -5,7 +5,8 @@ import TupleSpace
 
 @Suite("What apps are told by a server that has just started")
 struct StartingServerTests {
-    /// Takes a moment until it says from where on its events are to be heard, as after a restart with many posts.
+    /// A store that takes a moment to return the position from which its events begin, as after a restart with many
+    /// posts.
     private struct SlowStartStore: SharedTupleStore, TupleStoreWrapper {
         let whole: InMemoryTupleStore
         let base: any TupleStore
@@ -37,7 +38,7 @@ struct StartingServerTests {
                     ("v2/filters", "Spiders"), ("v1/lists", "Friends"), ("v1/markers?timeline[]=home", #""7""#),
                     ("v1/accounts/lookup?acct=alice", "alice"), ("v2/instance", #""username":"alice""#),
                 ]
-                // All at once: who comes later finds everything.
+                // All at once, because a later request would find everything.
                 try await withThrowingDiscardingTaskGroup { group in
                     for (path, words) in asked {
                         group.addTask {

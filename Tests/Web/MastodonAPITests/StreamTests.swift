@@ -45,11 +45,11 @@ struct StreamTests {
         }
     }
 
-    /// - app: nil for whoever passes by.
+    /// - app: nil for a visitor.
     private func follow(_ client: RawClient, _ app: Application?, _ query: String) async throws -> TestSocket {
         let token = app.map { "&access_token=\($0.token)" } ?? ""
         let socket = try await TestSocket.open(client, "/api/v1/streaming?stream=\(query)\(token)")
-        // It answers when it has begun.
+        // It responds when it has begun.
         try await socket.say(#"{"type":"subscribe","stream":"?"}"#)
         _ = try #require(await socket.text(with: "Unknown stream type"))
         return socket

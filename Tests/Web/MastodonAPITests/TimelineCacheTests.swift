@@ -2,7 +2,7 @@ import Testing
 
 @testable import TestGateway
 
-/// Servers keep what they made of a post for the next who ask. Nobody shall notice.
+/// Servers cache the text of a post for the next request. Nobody must notice.
 @Suite("A timeline that was asked for before")
 struct TimelineCacheTests {
     private static let timeline = "/api/v1/timelines/public"
@@ -53,7 +53,7 @@ struct TimelineCacheTests {
                     #""following_count":1"#
                 ),
             ]
-            /// Whether it is there for somebody with an account, and for whoever passes by.
+            /// Whether it is there for somebody with an account, and for a visitor.
             func shows(_ text: String) async throws -> [Bool] {
                 let known = try await apps.bob.ask("GET", Self.timeline).body.contains(text)
                 return [known, try await alice.client.get(Self.timeline).body.contains(text)]

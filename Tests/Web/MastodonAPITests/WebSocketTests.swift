@@ -34,7 +34,7 @@ struct WebSocketTests {
                 let head = await socket.head
                 #expect(head.status == 101 && head.headers["sec-websocket-accept"] == "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=")
                 #expect(head.headers["sec-websocket-protocol"] == headers["Sec-WebSocket-Protocol"])
-                // What it says in answer comes behind what its address names.
+                // The response comes after the stream that the address names has begun.
                 try await socket.say(#"{"type":"subscribe","stream":"nonsense"}"#)
                 _ = try #require(await socket.text(with: "Unknown stream type"))
                 #expect(try await app.ask("POST", "/api/v1/statuses", #"{"status":"to \"all\""}"#).status == 200)
@@ -106,7 +106,7 @@ struct WebSocketTests {
             }
             for number in 0...GatewayLimits.streamsPerSocket {
                 try await socket.say(#"{"type":"subscribe","stream":"hashtag","tag":"t\#(number)"}"#)
-                // Whoever says too much at once is hung up on.
+                // A client that sends too much at once is disconnected.
                 guard number % 25 == 0, number < 100 else { continue }
                 try await socket.say(#"{"type":"subscribe","stream":"x"}"#)
                 _ = await socket.text(with: "Unknown")
@@ -172,7 +172,7 @@ struct WebSocketTests {
                 #expect(head.status == status && head.headers["connection"] == "close", "\(headers): \(head)")
                 while await socket.next() != nil {}
             }
-            // By no other than it says.
+            // The route accepts only WebSocket, as its message says.
             let plain = try await app.ask("GET", Self.path)
             #expect(plain.status == 400 && plain.body.contains("connect by WebSocket"))
         }

@@ -42,7 +42,7 @@ struct AvatarTests {
             }
         }
 
-        /// What stands between zlib's head and its checksum.
+        /// The data between zlib's header and its checksum.
         private static func inflated(_ data: [UInt8]) throws -> [UInt8] {
             let inflater = Inflater(.deflate)
             var bytes: [UInt8] = []
@@ -88,7 +88,7 @@ struct AvatarTests {
                 #expect(
                     reply.status == 200 && reply.headers["content-type"] == "image/png", "\(member): \(reply.headers)")
             }
-            // Whoever takes their own away has that again.
+            // A user who removes their own picture gets the drawn one again.
             let app = try await alice.application()
             for picture in ["avatar", "header"] {
                 let reply = try await app.ask("DELETE", "/api/v1/profile/\(picture)")

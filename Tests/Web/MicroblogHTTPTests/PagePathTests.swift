@@ -16,7 +16,7 @@ struct PagePathTests {
         // Raw tuples may have any name.
         #expect(PagePath.person("") == nil && PagePath.topic("..") == nil && PagePath.topic("a/b") == "/tags/a%2Fb")
         #expect(PagePath.post(TupleID(7), by: "") == "/posts/7")
-        // Where the feeds are is no room for pages.
+        // The addresses of feeds cannot be those of pages.
         #expect(PagePath.topic("v1.atom") == "/topics/v1.atom" && PagePath.person("ann.rss") == nil)
     }
 

@@ -18,9 +18,9 @@ struct OpenAPITests {
             #expect(document["openapi"] as? String == "3.1.0")
             let paths = try #require(document["paths"] as? [String: [String: Any]])
             for (path, operations) in paths {
-                // With a parameter that nothing knows, so that no stream begins.
+                // The request has an unknown parameter, so that no stream begins.
                 let address = path.replacing("{space}", with: "s").replacing("{id}", with: "1") + "?unknown"
-                // What is described is there, and takes nothing else.
+                // Each described route exists, and accepts no other method.
                 for method in ["GET", "POST", "PUT", "DELETE", "PATCH"] {
                     let reply = try await client.request(method, address)
                     let isPresent = operations[method.lowercased()] != nil

@@ -3,7 +3,7 @@ import TupleSpace
 
 @testable import TestGateway
 
-/// What packages for queues ask of the API.
+/// The requests that the client libraries make for queues.
 @Suite("For queues, the HTTP API", .timeLimit(.minutes(5)))
 struct QueueRequestTests {
     private let store = InMemoryTupleStore()

@@ -1,10 +1,11 @@
-/// What programs that make clients see of a description. They do not look under `then`, so what they cannot do with stands there.
+/// The parts of an API description that client generators see. They do not look under `then`, so the parts that they
+/// cannot handle are there.
 struct SeenSchemas {
     private let schemas: [String: Any]
 
     init(_ schemas: [String: Any]) { self.schemas = schemas }
 
-    /// What some of them refuse, or make a type of that cannot hold what it should.
+    /// The constructs that some generators refuse, or turn into a type that cannot hold the values.
     /// - names: of the schemas that this is a part of.
     func problems(of part: Any, in names: [String] = []) -> [String] {
         if let items = part as? [Any] { return items.flatMap { problems(of: $0, in: names) } }

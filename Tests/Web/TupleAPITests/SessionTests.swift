@@ -94,7 +94,7 @@ struct SessionTests {
             let body = #"{"timeout":30,"failure":[{"space":"deaths","tuple":["dead",1]}]}"#
             let first = try await SessionClient(client, body, headers: ["Idempotency-Key": "k"])
             #expect(try await SessionClient(client, body, headers: ["Idempotency-Key": "k"]).id == first.id)
-            // The replies of the opening are acknowledged with the first.
+            // The responses of the opening are acknowledged with the first.
             #expect(try await first.post(1, "/v1/spaces/s/tuples", #"{"tuple":[1]}"#, acknowledged: 0).status == 201)
             #expect(try await first.post(2, "/v1/spaces/s/tuples", #"{"tuple":[1]}"#, acknowledged: 1).status == 201)
             #expect(try await SessionClient(client, body, headers: ["Idempotency-Key": "k"]).id == first.id)
@@ -188,7 +188,7 @@ struct SessionTests {
         }
     }
 
-    // MARK: - Silence
+    // MARK: - Timeouts
 
     @Test("one that is silent for its time-out ends: its takes return, and its failure tuples are written")
     func expires() async throws {
@@ -386,7 +386,7 @@ struct SessionClient {
         return headers
     }
 
-    /// - path: of the session's own routes only what stands behind it.
+    /// - path: for the session's own routes, only the part after its address.
     func post(
         _ sequence: Int, _ path: String, _ body: String, acknowledged: Int? = nil
     ) async throws -> RawClient.Reply {

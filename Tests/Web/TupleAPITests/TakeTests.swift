@@ -40,7 +40,8 @@ struct TakeTests {
         let large = Tuple([.string("job"), .string(String(repeating: "x", count: 20_000))])
         _ = try await store.write(large, to: "s", key: nil)
         try await withServer(store: store) { client in
-            // It has room for some hundred bytes, and reads none: the rest stays in the server's socket, as if the machine had vanished.
+            // Its buffer holds some hundred bytes, and reads none: the rest stays in the server's socket, as if the
+            // machine had vanished.
             let deaf = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
                 .channelOption(.socketOption(.so_rcvbuf), value: 1).channelOption(.autoRead, value: false)
                 .connect(host: "127.0.0.1", port: client.port).get()
@@ -157,14 +158,14 @@ struct TakeTests {
             }
             try await eventually("nothing is held") { await store.heldCount == 0 }
             #expect(Set(received).count == received.count)
-            // A client that broke off may have got its reply into the socket before; never more than those.
+            // A client that broke off may have got its response into the socket before; never more than those.
             let left = try await store.count(Template([.any, .any]), in: "s", consistency: .linearizable).count
             #expect((UInt64(total - total / 2)...UInt64(total - received.count)).contains(left))
         }
     }
 }
 
-/// Lets a test stop a take between the store's answer and the handler's.
+/// Lets a test stop a take between the store's reply and the handler's.
 private struct GatedStore: SharedTupleStore, TupleStoreWrapper {
     let base: any TupleStore
     let taken = Gate()

@@ -84,7 +84,7 @@ struct AccountPageTests {
             #expect(try await alice.send("/posts", whole).status == 303)
             let posts = try await PostStore(store: store).page(of: .everyone, limit: 9).posts
             #expect(posts.map(\.user) == ["alice"] && posts.map(\.message) == ["hello"])
-            // Of another session.
+            // The token of another session.
             let bob = TestBrowser(client, "bob")
             try await bob.signUp(invitedBy: alice)
             #expect(try await bob.send("/posts", whole).status == 403)

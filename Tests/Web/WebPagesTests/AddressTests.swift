@@ -33,7 +33,7 @@ struct AddressTests {
                 #expect(try await client.get(own, headers: Self.browser).status == 200, "\(own)")
                 #expect(try await client.get(path).status == 200, "\(path)")
             }
-            // Nobody learns by an address whose a post is, or was.
+            // An address does not reveal who wrote a post.
             #expect(try await client.get("/posts/7", headers: Self.browser).status == 404)
         }
     }

@@ -2,7 +2,7 @@ import Testing
 
 @testable import TestGateway
 
-/// Pages are kept for some seconds for whoever is not signed in: each of these asks again at once.
+/// Pages are cached for some seconds for visitors who are not signed in. Each of these tests asks again at once.
 @Suite("Pages that are kept")
 struct CachedPageTests {
     @Test("show what was written, edited, deleted or closed a moment ago")
@@ -26,7 +26,7 @@ struct CachedPageTests {
             for path in ["/", "/tags/tea", "/@alice"] { #expect(try await !page(path).contains("Oolong"), "\(path)") }
             _ = try await alice.send("/posts/\(id)/delete", [token])
             #expect(try await !page("/@alice").contains("Oolong"))
-            // Whoever is signed in never gets one of these.
+            // A signed-in user never gets a cached page.
             #expect(try await alice.get("/").body.contains("name=\"message\""))
             #expect(try await !page().contains("name=\"message\""))
         }

@@ -39,7 +39,7 @@ struct ClusterPageTests {
     func lost() async throws {
         try await withServer { client in
             let restart = "systemctl restart starling@c"
-            // Without accounts whoever looks may be the one who started it.
+            // Without accounts, the viewer may be the person who started the server.
             #expect(try await client.get("/cluster").body.contains(restart))
             let alice = TestBrowser(client, "alice")
             try await alice.setUp()
@@ -250,7 +250,8 @@ struct ClusterPageTests {
                 #expect(await cluster.actions.asked.last == action)
             }
             let password = ("password", TestBrowser.password)
-            // The page says what was done to whoever did it, if it is so; and nothing that others wrote into its address.
+            // The page confirms the action only to the user who did it, and only if it is true. It shows nothing that
+            // others wrote into its address.
             let removed = try #require(
                 try await alice.send("/cluster/remove/3", [("token", try await alice.token()), password])
                     .headers["location"])
@@ -281,7 +282,7 @@ struct ClusterPageTests {
             try await alice.setUp()
             let fields = [("token", try await alice.token()), ("password", TestBrowser.password)]
             for (path, status, why) in [
-                // c is silent: without b, a would be alone.
+                // c is unreachable: without b, a would be alone.
                 ("/cluster/remove/2", 409, "Too few of the other servers answer"),
                 ("/cluster/remove/1", 409, "You are on this server."),
                 ("/cluster/promote/1", 409, "a is a voter already."), ("/cluster/remove/7", 404, ""),

@@ -61,7 +61,7 @@ struct CollectionPageTests {
             let foreign = [("title", "Mine"), ("token", try await dave.token())]
             #expect(try await dave.send("\(path)/edit", foreign).status == 404)
 
-            // Who does not want to be found is not offered.
+            // A user who does not want to be found is not offered.
             _ = try await bob.send(
                 "/account/profile", [("discoverable", "no"), ("token", try await bob.token())])
             #expect(try await alice.get("\(path)/edit?q=bob").body.contains("Nobody else with that name can be added."))

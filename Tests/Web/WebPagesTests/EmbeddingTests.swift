@@ -29,7 +29,7 @@ struct EmbeddingTests {
             #expect(frame.status == 200 && frame.body.contains("Earl &lt;Grey&gt;") && !frame.body.contains("<script"))
             #expect(frame.headers["content-security-policy"]?.contains("frame-ancestors *") == true)
             #expect(page.contains("Earl") && !page.contains("frame-ancestors *"))
-            // Also to its author, who is signed in.
+            // The same holds for its author, who is signed in.
             let other = try await alice.get("/@alice/\(closed)/embed")
             #expect(other.status == 404 && other.body.contains("This post is gone") && !other.body.contains("secret"))
             let oembed = "/api/oembed?url=http://localhost/@alice/"

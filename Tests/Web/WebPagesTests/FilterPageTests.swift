@@ -57,7 +57,7 @@ struct FilterPageTests {
             for page in ["/", "/search?q=everywhere"] {
                 #expect(try await !alice.get(page).body.contains("post-\(id)"), "\(page)")
             }
-            // Whoever opens the post itself can still read it.
+            // The post's own page still shows it.
             #expect(try await alice.get("/@bob/\(id)").body.contains("<summary>Filtered: everywhere</summary>"))
             #expect(try await alice.get("/@bob").body.contains("post-\(id)"))
             #expect(try await alice.send("\(path)/delete", [token]).body.contains("No filters yet."))

@@ -36,7 +36,7 @@ struct FindingPeopleTests {
             #expect(try await suggested() == ["erin", "carol", "bob"])
             for name in ["bob", "carol"] { try await press("/users/\(name)/follow", by: alice) }
             #expect(try await suggested() == [])
-            // Elsewhere nobody is asked.
+            // Other pages suggest nobody.
             #expect(try await !people[1].get("/").body.contains("People to follow"))
         }
     }
@@ -91,7 +91,7 @@ struct FindingPeopleTests {
             #expect(try await names("%40Bo", for: alice) == ["@bo", "@bob", "@bobby"])
             try await press("/users/bobby/follow", by: alice)
             #expect(try await names("%40bo", for: alice) == ["@bobby", "@bo", "@bob"])
-            // Nobody writes to themselves, or to who blocked them.
+            // Nobody writes to themselves, or to somebody who blocked them.
             try await press("/users/bob/block", by: bo)
             #expect(try await names("%40bo", for: bob) == ["@bobby"])
 

@@ -5,7 +5,8 @@ import TupleSpace
 @testable import MicroblogHTTP
 @testable import TestGateway
 
-/// People on slow lines see the place only if little has to come first. `BrowserTests` weighs a whole visit in a browser.
+/// People on slow lines see the site only if little has to come first. `BrowserTests` weighs a whole visit in a
+/// browser.
 @Suite("A first visit")
 struct FirstVisitTests {
     private let packed = ["Accept-Encoding": "gzip"]

@@ -17,7 +17,7 @@ struct LivePageTests {
         }
     }
 
-    /// - somebody: nil for whoever passes by.
+    /// - somebody: nil for a visitor.
     private func open(_ client: RawClient, _ path: String, as somebody: TestBrowser? = nil) async throws
         -> RawConnection
     {
@@ -29,7 +29,7 @@ struct LivePageTests {
         return connection
     }
 
-    /// What the page of a list names as its stream.
+    /// The address of the stream that a list's page names.
     private func stream(of path: String, for somebody: TestBrowser) async throws -> String {
         let page = try await somebody.get(path).body
         let address = try #require(page.firstMatch(of: #/data-stream="([^"]+)"/#)?.1)
@@ -62,7 +62,7 @@ struct LivePageTests {
             for connection in [home, person] {
                 _ = try #require(await connection.read(until: #"{"posts":0,"notifications":1,"reports":0}"#))
             }
-            // What she reads is news no more, wherever else she looks.
+            // Notifications that she reads no longer count on her other pages.
             #expect(try await alice.get("/notifications").status == 200)
             _ = try #require(await home.read(until: #"{"posts":0,"notifications":0,"reports":0}"#))
         }
@@ -175,7 +175,7 @@ struct LivePageTests {
             let other = try await bob.get("/compose?text=yes&answers=\(id)&key=0123456789").body
             #expect(other.contains("yes</textarea>") && !other.contains("name=\"answers\""))
 
-            // Who writes for followers as a rule answers for them, too.
+            // A user who posts for followers by default replies for them, too.
             try await post("for all", by: alice)
             let open = try #require(try await alice.get("/@alice").body.firstMatch(of: #/id="post-(\d+)"/#)?.1)
             let rule = [("source[privacy]", "private"), ("token", try await bob.token())]

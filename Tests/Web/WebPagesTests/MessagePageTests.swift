@@ -57,7 +57,7 @@ struct MessagePageTests {
             #expect(!page.contains("/boost\"") && !page.contains(#"<select id="visibility""#))
             #expect(try await badge("mail", of: bob) == nil)
 
-            // Whatever a form says, the answer stays private.
+            // The reply stays private, whatever the form says.
             let answers = try #require(page.firstMatch(of: #/name="answers" value="(\d+)"/#)?.1)
             let answer = try await write(
                 "yes", to: "alice", by: bob, [("answers", String(answers)), ("visibility", "public")])
@@ -94,7 +94,7 @@ struct MessagePageTests {
                 let left = action == "leave" ? [("left", "yes")] : []
                 #expect(try await press("\(id)/restore", left).contains("#post-\(sent.post)"))
             }
-            // An app that does not say who may read the answer.
+            // An app that does not say who may read the reply.
             let answer = #"{"status":"@alice hi","in_reply_to_id":"\#(sent.post)"}"#
             #expect(try await app.ask("POST", "/api/v1/statuses", answer).body.contains(#""visibility":"direct""#))
         }

@@ -45,7 +45,7 @@ struct ModerationPageTests {
                 let page = try await alice.client.get("/", headers: ["Cookie": "\(alice.cookie); \(forged)"])
                 #expect(page.status == 200 && !page.body.contains("notice news"), "\(forged)")
             }
-            // Whoever loads the address of a form comes to its page.
+            // Loading the address of a form leads to its page.
             for (path, page) in [("/admin/users/bob/suspend", "/admin"), ("/moderation/reopen", "/moderation")] {
                 let lost = try await alice.client.get(path, headers: ["Cookie": alice.cookie, "Accept": "text/html"])
                 #expect(lost.status == 303 && lost.headers["location"] == page, "\(path)")

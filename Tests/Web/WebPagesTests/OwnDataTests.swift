@@ -8,7 +8,7 @@ import TupleSpace
 
 @testable import TestGateway
 
-/// What people take along from the page, and bring to it.
+/// Export and import on the settings page.
 @Suite("Own data on the page")
 struct OwnDataTests {
     /// As a browser sends it.

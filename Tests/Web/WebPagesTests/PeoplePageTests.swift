@@ -60,7 +60,7 @@ struct PeoplePageTests {
                 _ = try await press("/posts/\(id)/\(name)", "no", by: alice)
                 #expect(try await alice.get("/posts/\(id)").body.contains(button(false)))
             }
-            // Whoever is nobody here sees figures, and is asked to sign in.
+            // A visitor sees the counts, and is asked to sign in.
             _ = try await press("/posts/\(id)/favourite", "yes", by: alice)
             let stranger = TestBrowser(bob.client, "x")
             #expect(try await stranger.get("/posts/\(id)").body.contains("Liked once"))
@@ -261,7 +261,7 @@ struct PeoplePageTests {
                     "/notifications/clear", [("former", String(former)), ("token", try await bob.token())])
                 #expect(try await bob.get("/notifications").body.contains("<bdi>Hello yourself</bdi>"))
             }
-            // What they answer went while they wrote.
+            // The parent was deleted while they wrote.
             let lost = try await post("to nobody", by: alice, answers: "7")
             #expect(lost.status == 404 && lost.body.contains("publish it as a new post"))
             #expect(lost.body.contains("\nto nobody</textarea>") && !lost.body.contains("name=\"answers\""))
@@ -342,7 +342,7 @@ struct PeoplePageTests {
                     && some.body.contains("value=\"alice bob\""))
             #expect(try await alice.send("/admin/topics", rights + [("readers", "nobody")]).status == 422)
             #expect(try await alice.send("/admin/sign-up", [("rule", "open"), token]).status == 200)
-            // Who needs no invitation is not asked for one.
+            // A user who needs no invitation is not asked for one.
             let form = try await TestBrowser(bob.client, "x").get("/signup")
             #expect(form.status == 200 && !form.body.contains("name=\"invitation\""), "\(form.body)")
             let invited = try await alice.send("/admin/invitations", [("role", "moderator"), token])

@@ -103,7 +103,7 @@ struct PostMenuTests {
             _ = try await press("/posts/\(posts.bob)/mute", [("set", "yes")], by: bob)
             let muted = try await bob.get("/account/muted-conversations").body
             #expect(muted.contains("Black tea") && muted.contains("action=\"/posts/\(posts.bob)/mute\""))
-            // Also when the first post is gone.
+            // This also holds when the first post is gone.
             _ = try await press("/posts/\(posts.bob)/delete", [], by: bob)
             #expect(try await bob.get("/account/muted-conversations").body.contains("a post that is gone"))
             _ = try await press("/posts/\(posts.bob)/mute", [("set", "no")], by: bob)

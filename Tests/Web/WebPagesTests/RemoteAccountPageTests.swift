@@ -228,7 +228,7 @@ struct RemoteAccountPageTests {
             #expect(!head.unicodeScalars.contains { $0.value < 0x20 && $0 != "\n" && $0 != "\t" })
             let title = try #require(head.firstMatch(of: #/<h1><bdi>(.*?)</bdi></h1>/#)?.1)
             #expect(!title.isEmpty && title.count <= 100, "\(title)")
-            // Signs on a letter must not cover the lines above it.
+            // Combining marks on a letter must not cover the lines above it.
             #expect(title.allSatisfy { $0.unicodeScalars.count <= 20 }, "\(title)")
             #expect(!title.unicodeScalars.contains("\u{202E}"), "it would turn what follows")
             // Apps show the name as text, and the summary as HTML.

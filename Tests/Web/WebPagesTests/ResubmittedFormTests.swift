@@ -3,7 +3,7 @@ import Testing
 @testable import TestGateway
 @testable import WebPages
 
-/// What people do on pages without care: press twice, load again, come back after a long time.
+/// Careless use of pages: pressing twice, reloading, coming back after a long time.
 @Suite("Hasty people lose nothing, and do nothing twice")
 struct ResubmittedFormTests {
     private func withPeople(_ body: (_ alice: TestBrowser, _ bob: TestBrowser) async throws -> Void) async throws {
@@ -67,7 +67,7 @@ struct ResubmittedFormTests {
                 #expect(page.status == 403 && page.body.contains("\nmy words</textarea>"), "\(path): \(page)")
                 #expect(page.body.contains("name=\"\(name)\""))
             }
-            // Whoever wants to answer writes at once after signing in.
+            // A visitor who wants to reply can write at once after signing in.
             let thread = try await bob.get("/@alice/\(id)").body
             #expect(thread.contains("href=\"/login?back=%2F%40alice%2F\(id)%23compose\">Sign in to reply"), "\(thread)")
         }

@@ -21,7 +21,7 @@ struct SpacesPageTests {
                 page.contains("<code>[&quot;&lt;resize&gt;&quot;,null]</code></td><td>bob</td><td class=\"n\">5 s"),
                 "\(page)")
             #expect(page.contains("<code>[null]</code></td><td>–</td><td class=\"n\">for ever"))
-            // It has English words whatever its reader speaks, and whoever hears the page hears them as such.
+            // It has English words in every language, so screen readers must be told that they are English.
             #expect(page.contains("<div class=\"columns\" lang=\"en\" dir=\"ltr\">"))
             #expect(try await !alice.get("/spaces/blog").body.contains("Waiting for tuples"))
         }

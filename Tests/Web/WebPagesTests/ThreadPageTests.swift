@@ -7,7 +7,7 @@ import Testing
 struct ThreadPageTests {
     private static let browser = ["Accept": "text/html"]
 
-    /// Posts each message as an answer to the post at the given place of the list, and returns the ids.
+    /// Posts each message as a reply to the post at the given place of the list, and returns the ids.
     private func thread(_ app: Application, _ posts: [(message: String, answers: Int?)]) async throws -> [String] {
         var ids: [String] = []
         for (message, answered) in posts {
@@ -35,7 +35,7 @@ struct ThreadPageTests {
                 try await alice.application(), (0..<count).map { ("number\($0).", $0 == 0 ? nil : $0 - 1) })
             let place = 2 * GatewayLimits.postsPerPage - 10
             let page = try await client.get("/@alice/\(ids[place])").body
-            // Everything before the answered post is folded.
+            // Everything before the parent post is folded.
             let folded = try #require(part(of: page, from: "<details><summary", to: "</details>"))
             let earlier = ids[(place - GatewayLimits.postsPerPage)..<(place - 1)]
             #expect(folded.contains(">\(earlier.count) earlier posts</summary>"))

@@ -14,8 +14,8 @@ struct TopicRightsTests {
         }
     }
 
-    /// Sends the form as it is when somebody only types: its buttons stand on `Everybody`.
-    /// - shown: what stood in the two fields of the page.
+    /// Sends the form as it is when somebody only types: its buttons are set to `Everybody`.
+    /// - shown: the values of the page's two fields.
     private func save(
         posters: String, readers: String, shown: (posters: String, readers: String) = ("", ""), by alice: TestBrowser
     ) async throws -> String {
@@ -49,7 +49,7 @@ struct TopicRightsTests {
         try await withPeople { alice, _ in
             let names = (posters: "alice", readers: "alice bob")
             for _ in 0..<2 {
-                // Whoever loads the answer anew sends the form again.
+                // Reloading the response sends the form again.
                 for _ in 0..<2 {
                     let closed = try await save(posters: names.posters, readers: names.readers, by: alice)
                     #expect(closed.contains("only alice and bob can read it, and only alice can post there."))

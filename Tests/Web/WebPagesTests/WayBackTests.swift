@@ -39,7 +39,7 @@ struct WayBackTests {
                 {
                     let page = try await follow(path, from: other, as: alice)
                     #expect(!page.contains("evil") && !page.contains("value=\"/login"), "\(path) from \(other)")
-                    // Only the choice of a language leads here again.
+                    // The language form is the only one that leads back here.
                     #expect(page.matches(of: try Regex("name=\"back\" value=\"\(path)")).count == 1, "\(path)")
                 }
             }
@@ -52,7 +52,7 @@ struct WayBackTests {
     func posting() async throws {
         try await withPeople { alice, _ in
             let form = [("message", "hello"), ("back", "/tags/rain"), ("token", try await alice.token())]
-            // Without a script, the answer is a redirect. The script reads where the post is.
+            // Without a script, the response is a redirect. The script reads where the post is.
             for (headers, status) in [([:], 303), (["Prefer": "return=minimal"], 201)] {
                 let headers = headers.merging(["Cookie": alice.cookie]) { a, _ in a }
                 let reply = try await alice.client.form("/posts", form, headers: headers)

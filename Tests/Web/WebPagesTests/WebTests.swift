@@ -105,7 +105,7 @@ struct WebTests {
                 let page = try await client.get(path).body
                 #expect(page.contains("“Your account is closed”</bdi></h1>"), "\(path)")
             }
-            // Whoever passes on an address adds to it. To a program it is a mistake.
+            // Other sites add parameters to the addresses that they pass on. For a program, that is a mistake.
             let page = try await client.get("/?\(words)=1&utm_source=x")
             #expect(page.status == 200 && !page.body.contains("Your account"), "\(page)")
             #expect(try await client.get("/v1/spaces?utm_source=x").status == 400)

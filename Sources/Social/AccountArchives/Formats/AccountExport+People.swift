@@ -1,7 +1,7 @@
 import Microblog
 
 extension AccountExport.Post {
-    /// Adds the host to the names in mentions, so that they do not mean people here who have the same names.
+    /// Adds the host to the names in mentions, so that they do not mean local users who have the same names.
     mutating func callPeople(at host: String) {
         var text = ""
         var place = message.startIndex

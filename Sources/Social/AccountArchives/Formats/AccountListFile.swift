@@ -5,7 +5,7 @@ import Microblog
 struct AccountListFile {
     enum Kind: Hashable {
         case following, muted, blocked, lists, bookmarks
-        /// A list of blocked servers.
+        /// A list of blocked instances.
         case domains
     }
 
@@ -46,7 +46,7 @@ struct AccountListFile {
     let rows: ArraySlice<SeparatedText.Row>
     private let columns: [Column: Int]
 
-    /// - Returns: nil if the text is no list of people, posts or servers.
+    /// - Returns: nil if the text is no list of people, posts or instances.
     /// - Throws: `invalid` if it is one, but nothing says what to do with these people, or a column is missing.
     init?(_ text: String, fileName: String) throws(BlogError) {
         let rows = try Self.rows(text)
@@ -56,9 +56,9 @@ struct AccountListFile {
         self.rows = rows[(head.map { $0 + 1 } ?? 0)...]
         let kinds = Set(columns.keys.compactMap(\.kind)).union(Self.kinds(fileName: fileName))
         if kinds.contains(.domains) {
-            // A list of people may also name their servers. Not all people there are meant.
+            // A list of people may also name their instances. Not all people there are meant.
             guard columns[.account] == nil, !rows.contains(where: Self.hasAccount) else { return nil }
-            // Admins also export the servers that they allow. Blocking those would end all follows with their people.
+            // Admins also export the instances that they allow. Blocking those would end all follows with their people.
             guard Self.saysBlocked(fileName: fileName) else {
                 throw .unreadable(
                     "its name does not say that you block these servers. If you do, rename it to blocked_domains.csv, and choose it again"
@@ -89,13 +89,13 @@ struct AccountListFile {
         return row.fields[place]
     }
 
-    /// Whether the row has an account, but in another column than the list's accounts. Then that column has something else, such as a reason, and
-    /// somebody here may be called like it.
+    /// Whether the row has an account, but in another column than the list's accounts. Then that column has something
+    /// else, such as a reason, and a local user may have the same name.
     func isMixedUp(_ row: SeparatedText.Row) -> Bool {
         Self.hasAccount(row) && text(.account, row)?.utf8.contains(UInt8(ascii: "@")) == false
     }
 
-    /// Whether the row's server is blocked. An admin's list also has servers that are only limited.
+    /// Whether the row's instance is blocked. An admin's list also has instances that are only limited.
     func isBlocked(_ row: SeparatedText.Row) -> Bool {
         text(.severity, row).map { ["suspend", "block"].contains($0.lowercased()) } ?? true
     }

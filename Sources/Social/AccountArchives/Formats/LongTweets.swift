@@ -42,7 +42,7 @@ struct LongTweets: Sendable {
             }
             guard let text = found.first?.text else { continue }
             guard found.allSatisfy({ $0.text == text }) else { return nil }
-            // The full text lacks the names of the people whom the post answers, and the address of a quoted post.
+            // The full text lacks the names of the people whom the post replies to, and the address of a quoted post.
             let names = text.hasPrefix("@") ? "" : words.prefix(words.count - ShortenedText.withoutNames(words).count)
             return ([names + text] + links.filter { !text.contains($0) }).joined(separator: " ")
         }

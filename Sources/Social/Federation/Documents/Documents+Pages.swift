@@ -1,8 +1,8 @@
 import WebBasics
 
 extension Documents {
-    /// The address of the document that a page names in its head: `<link rel="alternate" type="application/activity+json" href="…">`. Some servers answer
-    /// with a page even if they are asked for a document.
+    /// The address of the document that a page names in its head: `<link rel="alternate"
+    /// type="application/activity+json" href="…">`. Some instances return a page even if they are asked for a document.
     /// - Parameters:
     ///   - page: the beginning of the page. Only `FederationLimits.pageBytes` of it are read.
     ///   - url: the page's address, after redirects.

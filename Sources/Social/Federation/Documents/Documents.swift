@@ -1,13 +1,15 @@
 import TupleJSON
 import WebBasics
 
-/// Names and rules that all ActivityStreams documents share: https://www.w3.org/TR/activitystreams-core/
+/// Names and rules that all ActivityStreams documents share (https://www.w3.org/TR/activitystreams-core/). This module
+/// implements ActivityPub federation (https://www.w3.org/TR/activitypub/), with WebFinger and HTTP signatures. It does
+/// no I/O: `FederationHTTP` makes the requests, and `Microblog` stores the results.
 package enum Documents {
     /// The media type of our documents.
     package static let mediaType = "application/activity+json"
-    /// The same format under its general name. Other servers may ask for either.
+    /// The same format under its general name. Other instances may ask for either.
     package static let mediaTypes = [mediaType, "application/ld+json"]
-    /// The audience of public posts, in all spellings that servers use. We write the first.
+    /// The audience of public posts, in all spellings that instances use. We write the first.
     package static let everybody = ["https://www.w3.org/ns/activitystreams#Public", "as:Public", "Public"]
 
     /// The first member of each document that is not within another one.
@@ -25,7 +27,7 @@ package enum Documents {
             ],
         ])
 
-    /// Reads a document that another server sent.
+    /// Reads a document that another instance sent.
     /// - Returns: nil if it is no JSON object, or exceeds the limits for bytes and depth.
     package static func parse(_ bytes: [UInt8]) -> JSON? {
         guard bytes.count <= FederationLimits.documentBytes, let document = try? JSONParser.parse(bytes),

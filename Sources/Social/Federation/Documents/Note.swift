@@ -12,7 +12,7 @@ package struct Note: Sendable {
         /// Empty if there is none.
         package var description: String
         package var url: String?
-        /// Such as `image/png`; empty if the document does not say.
+        /// The media type, such as `image/png`; empty if the document does not say.
         package var mediaType: String
         /// In pixels; nil if the document does not say.
         package var size: (width: Int, height: Int)?
@@ -37,7 +37,7 @@ package struct Note: Sendable {
     package var isSensitive: Bool
     package var language: String?
     package var attachments: [Attachment]
-    /// The address of the note that this one answers.
+    /// The id of the note that this one replies to.
     package var inReplyTo: String?
     /// The address of the author.
     package var author: String
@@ -55,7 +55,8 @@ package struct Note: Sendable {
         audience = Self.audience(addressed, by: author)
         let tags = (object["tag"]?.values ?? []).filter { $0.types.contains("Mention") }
         people = ["to", "cc"].flatMap { addressed[$0]?.ids ?? [] } + tags.compactMap { $0["href"]?.string }
-        // Longer texts than notes have a title, and their summary is none that hides anything.
+        // Other types, such as articles, have a title. Their summary is a content warning only if they are marked as
+        // sensitive.
         let isNote = object.types.isEmpty || !Set(["Note", "Question"]).isDisjoint(with: object.types)
         isSensitive = object["sensitive"]?.isTrue ?? false
         message = Self.message(object, title: isNote ? "" : object["name"]?.string ?? "", page: url ?? id)
@@ -104,9 +105,9 @@ package struct Note: Sendable {
         }
         if has("to", Documents.everybody.contains) { return .public }
         if has("cc", Documents.everybody.contains) { return .unlisted }
-        // A reply may go to somebody else's followers. The author's own followers must not get it then. Their list has the author's name in its
-        // address, as in `/users/bea/followers` and `/followers/bea`. A server with one person may have both in one folder, as in `/ap/actor` and
-        // `/ap/followers`.
+        // A reply may go to somebody else's followers. The author's own followers must not get it then. Their list has
+        // the author's name in its address, as in `/users/bea/followers` and `/followers/bea`. An instance with one
+        // person may have both in one folder, as in `/ap/actor` and `/ap/followers`.
         let name = author.split(separator: "/").last ?? ""
         func isFollowers(_ list: String) -> Bool {
             let parts = list.split(separator: "/")

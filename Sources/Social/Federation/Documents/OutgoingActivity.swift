@@ -2,11 +2,12 @@ import TupleJSON
 import TupleSpace
 
 extension OutboxEntry {
-    /// The id of the actor who sends the act, and whose key signs it. Reports come from the site, so that nobody learns who wrote them.
+    /// The id of the actor who sends the activity, and whose key signs it. Reports come from the site, so that nobody
+    /// learns who wrote them.
     package func sender(at site: SiteAddress) -> String { action == .report ? site.actor : site.person(person) }
 }
 
-/// An act as other servers receive it.
+/// An outbox entry as the ActivityPub activity that other instances receive.
 package struct OutgoingActivity: Sendable {
     /// The object of the activity.
     package enum Object: Sendable {
@@ -14,12 +15,12 @@ package struct OutgoingActivity: Sendable {
         case note(OutgoingNote)
         /// The profile that has changed.
         case person(OutgoingPerson)
-        /// The id of a person or post elsewhere or here. For `accept` and `reject`, it is that of the follower, and for `move` that of the new
-        /// account.
+        /// The id of a local or remote actor or post. For `accept` and `reject`, it is that of the follower, and for
+        /// `move` that of the new account.
         case id(String)
         /// The ids of the person and the posts that are reported, the person first.
         case report([String], comment: String)
-        /// The post here that the act names.
+        /// The object is the local post that the outbox entry names.
         case none
     }
 
@@ -84,7 +85,7 @@ package struct OutgoingActivity: Sendable {
             .adding(["object": .list(objects), "content": .string(comment)])
     }
 
-    /// An activity that only the person at its other end has to know.
+    /// An activity that is addressed only to the actor whom it concerns.
     private func personal(_ type: String, _ id: String, at site: SiteAddress) -> JSON {
         activity(type, id, at: site).adding(people.isEmpty ? [:] : ["to": .list(people)])
             .adding(["object": target(at: site)])
@@ -93,14 +94,14 @@ package struct OutgoingActivity: Sendable {
     /// The members of an activity that creates or changes a note.
     private func note(at site: SiteAddress) -> JSON {
         guard case .note(var note) = object else { return ["object": target(at: site)] }
-        // Other servers apply an edit only if it is newer than what they have.
+        // Other instances apply an edit only if it is newer than what they have.
         if entry.action == .edit, note.updated == nil { note.updated = TupleID(entry.id).milliseconds }
         let time = entry.action == .edit ? note.updated ?? note.published : note.published
         return JSON.object([JSON.Member("published", .time(time))])
             .adding(note.addresses(at: site, also: people)).adding(["object": note.json(at: site, also: people)])
     }
 
-    /// Some servers do not know the undone activity by its id, so it is repeated.
+    /// Some instances do not know the undone activity by its id, so it is repeated.
     private func undo(_ action: OutboxEntry.Action, at site: SiteAddress) -> JSON {
         let undone = body(of: action, at: site)
         var addresses: [JSON.Member] = []
@@ -109,7 +110,7 @@ package struct OutgoingActivity: Sendable {
             .adding(["object": undone])
     }
 
-    /// Answers the `Follow` of somebody elsewhere, whose id is the object.
+    /// Accepts or rejects the `Follow` of the remote actor whose id is the object.
     private func answer(_ type: String, _ id: String, at site: SiteAddress) -> JSON {
         let follower = target(at: site)
         let follow = JSON.members([

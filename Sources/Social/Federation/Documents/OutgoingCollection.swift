@@ -12,8 +12,8 @@ package enum OutgoingCollection {
             ]))
     }
 
-    /// The public answers to a post, the oldest first: all of them, or only the first ones.
-    /// - answers: the ids of the answers, here and elsewhere.
+    /// The public replies to a post, the oldest first: all of them, or only the first ones.
+    /// - answers: the ids of the local and remote replies.
     package static func replies(to post: UInt64, _ answers: [String], at site: SiteAddress) -> JSON {
         JSON.object([Documents.context]).adding([
             "id": .string(site.replies(to: post)), "type": "Collection", "items": .list(answers),

@@ -1,6 +1,6 @@
 import TupleJSON
 
-/// A post of somebody here, for other servers.
+/// A local post, as other instances receive it.
 package struct OutgoingNote: Sendable {
     package struct Mention: Hashable, Sendable {
         /// The person's id.
@@ -46,9 +46,10 @@ package struct OutgoingNote: Sendable {
     package var warning = ""
     package var isSensitive = false
     package var language: String?
-    /// The id of the answered post.
+    /// The id of the parent post.
     package var inReplyTo: String?
-    /// The mentioned people, and the author of the answered post: other servers notify only people who are mentioned here.
+    /// The mentioned actors, and the author of the parent post: other instances notify only actors who are in this
+    /// list.
     package var mentions: [Mention] = []
     package var hashtags: [Hashtag] = []
     package var pictures: [Picture] = []

@@ -1,8 +1,8 @@
 import TupleJSON
 
-/// The profile of somebody here, or the site's own actor.
+/// The actor document of a local user, or of the instance actor.
 package struct OutgoingPerson: Sendable {
-    /// The user name; nil for the site's own actor.
+    /// The user name; nil for the instance actor.
     package var name: String?
     package var displayName = ""
     /// The description as HTML.
@@ -19,7 +19,7 @@ package struct OutgoingPerson: Sendable {
     package var isDiscoverable = false
     package var isIndexable = false
     package var approvesFollowers = false
-    /// The ids of accounts elsewhere that may move here.
+    /// The ids of remote accounts that may move here.
     package var aliases: [String] = []
     /// The id of the account to which the person has moved.
     package var successor: String?

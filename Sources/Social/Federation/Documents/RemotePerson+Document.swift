@@ -14,10 +14,11 @@ extension RemotePerson {
     ///   - name: the full name, which is not in the document.
     ///   - keyID: the id of the wanted key, if the person has several.
     ///   - fetched: milliseconds since 1970.
-    /// - Returns: nil if the document is none of a person, or exceeds `FederationLimits.personBytes` with its necessary parts alone.
+    /// - Returns: nil if the document does not describe an actor, or if its required parts alone exceed
+    ///   `FederationLimits.personBytes`.
     init?(_ document: JSON, name: String, keyID: String? = nil, fetched: UInt64) {
         guard let id = document["id"]?.string, RemoteURL.isValid(id), !Self.types.isDisjoint(with: document.types),
-            // Requests to another server would help to attack it.
+            // An inbox on another host would let the actor direct our deliveries at a victim.
             let inbox = document["inbox"]?.id, RemoteURL.areOfOneHost(id, inbox)
         else { return nil }
         self.init(id: id, name: name, inbox: inbox)
@@ -25,7 +26,8 @@ extension RemotePerson {
             .flatMap { RemoteURL.areOfOneHost(id, $0) ? $0 : nil }
         let keys = (document["publicKey"]?.values ?? []).filter { $0["owner"]?.id ?? id == id }
         if let key = keys.first(where: { $0.id == keyID }) ?? keys.first, let pem = key["publicKeyPem"]?.string {
-            // Somebody who claims the id of another server's key would get the blame for its requests, and these would have no effect.
+            // An actor who claimed the id of another instance's key would be taken for the signer of that instance's
+            // requests, which would then have no effect.
             self.keyID = key.id.flatMap { RemoteURL.areOfOneHost(id, $0) ? $0 : nil } ?? ""
             self.key = pem
         }
@@ -56,7 +58,7 @@ extension RemotePerson {
         guard makeFit() else { return nil }
     }
 
-    /// Leaves out what is least important, until the person fits into the limit.
+    /// Drops the least important parts until the actor fits into the limit.
     private mutating func makeFit() -> Bool {
         func isTooLarge() -> Bool {
             let texts = [

@@ -1,4 +1,4 @@
-/// Checks URLs in the documents of other servers, before anything is stored or fetched.
+/// Checks URLs in the documents of other instances, before anything is stored or fetched.
 enum RemoteURL {
     private static let maximumBytes = 1_024
 
@@ -26,7 +26,7 @@ enum RemoteURL {
         return isWritten && host.utf8.count <= 253 && labels.last?.first.map(isDigit) == false
     }
 
-    /// Whether both URLs are valid, and belong to the same server.
+    /// Whether both URLs are valid, and belong to the same instance.
     static func areOfOneHost(_ one: String, _ other: String) -> Bool {
         isValid(one) && isValid(other) && RemotePerson.host(of: one) == RemotePerson.host(of: other)
     }
@@ -39,7 +39,7 @@ enum RemoteURL {
     static func isDigit(_ byte: UInt8) -> Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) }
 }
 
-/// The full name of a person elsewhere, such as `bea@b.example`.
+/// The full name of a remote actor, such as `bea@b.example`.
 struct FullName: Hashable, Sendable, CustomStringConvertible {
     private static let maximumBytes = 128
 
@@ -50,7 +50,7 @@ struct FullName: Hashable, Sendable, CustomStringConvertible {
     var description: String { "\(user)@\(host)" }
 
     /// - text: may begin with `@` or `acct:`.
-    /// - Returns: nil for a name that no server would give.
+    /// - Returns: nil for a name that no instance would give.
     init?(_ text: String) {
         let name = text.hasPrefix("acct:") ? text.dropFirst(5) : text.drop { $0 == "@" }
         let parts = name.split(separator: "@", omittingEmptySubsequences: false)
@@ -68,6 +68,6 @@ struct FullName: Hashable, Sendable, CustomStringConvertible {
         (self.user, self.host) = (user, host)
     }
 
-    /// Whether the name is that of the same person. Servers ignore upper and lower case in names.
+    /// Whether the name is that of the same person. Instances ignore upper and lower case in names.
     func isSame(as other: FullName) -> Bool { host == other.host && user.lowercased() == other.user.lowercased() }
 }

@@ -1,17 +1,17 @@
 import TupleJSON
 
-/// What an activity means here.
+/// The effect that an incoming activity has on this instance.
 enum ActivityEffect {
-    /// It concerns nobody here.
+    /// The activity concerns no local user.
     case nothing
     case apply(VerifiedActivity.Kind)
-    /// The activity proves nothing about this object, so its own server must say what it is.
+    /// The activity proves nothing about this object, so it must be fetched from its origin.
     case object(String)
-    /// The person says that this is the new account. That account must say so, too.
+    /// The actor claims to have moved to this account, which must confirm that.
     case successor(String)
 }
 
-/// Finds out what activities mean, by what is known here. It fetches nothing.
+/// Derives the effect of an activity from the local state. It fetches nothing.
 struct Interpreter<Known: KnownState> {
     let site: SiteAddress
     let known: Known
@@ -21,7 +21,8 @@ struct Interpreter<Known: KnownState> {
     var now = UInt64.max
 
     /// - Parameters:
-    ///   - person: the person who did it; nil if nobody here knows this person. Then the activity may turn out to mean nothing.
+    ///   - person: the actor; nil if this instance does not know the actor. The activity may then turn out to have no
+    ///     effect.
     ///   - isForwarded: whether the request is signed by somebody else.
     func effect(of activity: IncomingActivity, by person: RemotePerson?, isForwarded: Bool) -> ActivityEffect {
         switch activity.type {
@@ -42,8 +43,8 @@ struct Interpreter<Known: KnownState> {
 
     // MARK: - Relations and reactions
 
-    /// The deeds that can be undone.
-    /// - isUndone: whether the person takes the deed back, which needs no permission.
+    /// The actions that can be undone.
+    /// - isUndone: whether the actor undoes the action, which needs no permission.
     private func kind(
         of activity: IncomingActivity, by person: RemotePerson?, isUndone: Bool = false
     ) -> VerifiedActivity.Kind? {
@@ -56,7 +57,7 @@ struct Interpreter<Known: KnownState> {
     }
 
     private func effect(ofUndo activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
-        // Some servers send only the id of what is undone. Nobody here could find it by that.
+        // Some instances send only the id of the undone activity. That is not enough to find it.
         guard activity.object.string == nil, let undone = IncomingActivity(activity.object, within: activity.actor),
             undone.actor == activity.actor
         else { return .nothing }
@@ -66,8 +67,8 @@ struct Interpreter<Known: KnownState> {
             if let post = known.post(uri: undone.objectID) {
                 return person != nil || !post.isRemote ? .apply(.undo(.boost(post), id: undone.id)) : .nothing
             }
-            // The boost may still wait for its post, which is fetched first. It must then find that it was undone. But if this server only does not
-            // know the boost yet, it would stay for ever.
+            // The boost may still be waiting for its post to be fetched, and must then find that it was undone. But
+            // first this server must be up to date: a stored boost that it has not seen yet would stay for ever.
             guard isCurrent, isFollowed(person), RemoteURL.isValid(undone.objectID) else { return .nothing }
             return .apply(.undo(.boost(KnownPost(id: 0, author: "", isForAll: true)), id: undone.id))
         default:
@@ -91,7 +92,7 @@ struct Interpreter<Known: KnownState> {
         return name
     }
 
-    /// A post by somebody here. Likes of other posts interest nobody here.
+    /// A local post. Likes of remote posts are ignored.
     private func localPost(_ id: String, for person: RemotePerson?, _ isUndone: Bool = false) -> KnownPost? {
         known.post(uri: id).flatMap { !$0.isRemote && (isUndone || canRead($0, person)) ? $0 : nil }
     }
@@ -100,7 +101,7 @@ struct Interpreter<Known: KnownState> {
         post.isForAll || person.map { known.mayRead(post.id, $0.name) } ?? false
     }
 
-    /// People here see what those whom they follow boost, whoever wrote it.
+    /// Local users see the boosts of the actors they follow, whoever wrote the post.
     private func effect(ofBoost activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
         let id = activity.objectID
         guard let post = known.post(uri: id) else {
@@ -112,30 +113,32 @@ struct Interpreter<Known: KnownState> {
         return isWanted && !isBlocked(.boost(post), by: person) ? .apply(.boost(post)) : .nothing
     }
 
-    // MARK: - Follows of people here
+    // MARK: - Follows of local users
 
-    /// The person here whose follow another person accepts or refuses. The object may be the `Follow`, with or without its id, or only the id.
+    /// The local user whose follow the actor accepts or rejects. The object may be the `Follow`, with or without its
+    /// id, or only the id.
     private func follower(in activity: IncomingActivity, by person: RemotePerson?) -> String? {
         let (follow, own) = (activity.object, site.follow(activity.objectID))
-        // Nobody here has asked a stranger. And others can answer only for themselves.
+        // No local user has asked to follow an unknown actor. And actors can accept or reject only follows of
+        // themselves.
         guard let person, follow.types.isEmpty || follow.types.contains("Follow"),
             follow["object"]?.values.first?.id ?? activity.actor == activity.actor,
             let name = follow["actor"]?.values.first?.id.flatMap(localUser)
                 ?? own.flatMap({ localUser(site.person($0.person)) }),
             known.hasAsked(name, toFollow: person.name)
         else { return nil }
-        // This may answer a former follow, which was withdrawn before somebody asked again.
+        // The activity may refer to an earlier follow, which the user withdrew before asking again.
         let fact = known.follow(of: person.name, by: name)
         return own == nil || fact == nil || own?.fact == fact ? name : nil
     }
 
-    /// Whether the activity answers a follow that somebody here wrote, as far as its id says so.
+    /// Whether the activity accepts or rejects a follow by a local user, judging by the id of its object.
     func isAnswerToFollow(_ activity: IncomingActivity) -> Bool {
         ["Accept", "Reject"].contains(activity.type) && site.follow(activity.objectID) != nil
     }
 
     private func effect(ofMove activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
-        // Only those who move can say so, and only their followers need to know.
+        // An actor can announce only their own move, and it matters only if a follow links them to a local user.
         guard let person, activity.objectID == activity.actor, known.isLinked(person.name),
             let target = activity.target, target != activity.actor
         else { return .nothing }
@@ -152,7 +155,7 @@ struct Interpreter<Known: KnownState> {
         let objects = activity.objects.prefix(FederationLimits.reportedPosts + 1)
         let posts = objects.compactMap { known.post(uri: $0) }.filter { !$0.isRemote }
         var people: [String] = []
-        // Some servers name only the posts.
+        // Some instances name only the posts.
         for name in objects.compactMap(localUser) + posts.map(\.author) where !people.contains(name) {
             people.append(name)
         }
@@ -170,7 +173,7 @@ struct Interpreter<Known: KnownState> {
             return !isForwarded && known.person(id: activity.actor) != nil ? .apply(.changeProfile) : .nothing
         }
         guard let note = activity.note else {
-            // The activity has only the id of the note, so it must concern somebody here by itself.
+            // The activity has only the id of the note, so the activity itself must concern a local user.
             let isWanted =
                 known.post(uri: activity.objectID) != nil || isFollowed(person)
                 || activity.people.contains { localUser($0) != nil }
@@ -183,19 +186,19 @@ struct Interpreter<Known: KnownState> {
         return known.allows(note.id) ? .object(note.id) : .nothing
     }
 
-    /// The meaning of a note that its author has created or changed.
-    /// - Returns: nil if it concerns nobody here.
+    /// The effect of a note that its author has created or edited.
+    /// - Returns: nil if the note concerns no local user.
     func kind(of note: Note, in activity: IncomingActivity, by person: RemotePerson?) -> VerifiedActivity.Kind? {
         if let post = known.post(uri: note.id), !post.isFetched || activity.type == "Update" {
             let isByAuthor = post.isRemote && person.map { $0.name == post.author } ?? true
             return isByAuthor && activity.type == "Update" ? .edit(note) : nil
         }
         guard !note.message.isEmpty || !note.attachments.isEmpty else { return nil }
-        // A remote post that not everybody may read may have been sent to several servers.
+        // A remote post that is not public may have been sent to several instances, so only local parents need a check.
         let answered = note.inReplyTo.flatMap { known.post(uri: $0) }
             .flatMap { $0.isRemote || canRead($0, person) ? $0 : nil }
-        // An old post that is edited is no news for the followers. But the edit of a new post may overtake the post, which then arrives with its former
-        // text. And what is for others alone must not reach the followers.
+        // The edit of an old post is not shown to followers as new. But the edit of a recent post may overtake the
+        // post, which then arrives with its old text. Direct posts must not reach followers.
         let isRecent = note.published.map { $0 &+ FederationLimits.editMilliseconds > now } ?? false
         let isForFollowers = ![nil, .direct].contains(note.audience)
         if activity.type == "Create" || isRecent, isForFollowers, isFollowed(person) {
@@ -212,7 +215,8 @@ struct Interpreter<Known: KnownState> {
         ofDeletion activity: IncomingActivity, by person: RemotePerson?, _ isForwarded: Bool
     ) -> ActivityEffect {
         let isKnown = known.person(id: activity.actor) != nil
-        // A deleted account's server tells everybody. Its key is gone already, so nothing could be checked about strangers.
+        // An instance announces the deletion of an account to everybody. The key is already gone, so nothing could be
+        // verified about an unknown actor.
         if activity.objectID == activity.actor {
             return isKnown && !isForwarded ? .apply(.deleteAccount) : .nothing
         }
@@ -227,7 +231,7 @@ struct Interpreter<Known: KnownState> {
 }
 
 extension KnownPost {
-    /// Whether the author is on another server.
+    /// Whether the author is a remote actor.
     var isRemote: Bool { author.contains("@") }
 }
 
@@ -236,6 +240,6 @@ extension Note {
     static let types: Set = [
         "Note", "Question", "Article", "Page", "Document", "Image", "Audio", "Video", "Event",
     ]
-    /// Whether everybody may read the note. Notes that are fetched, and not sent, must be such ones.
+    /// Whether everybody may read the note. A note that is fetched rather than delivered must be public or unlisted.
     var isForAll: Bool { audience == .public || audience == .unlisted }
 }

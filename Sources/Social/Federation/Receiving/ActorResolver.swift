@@ -1,27 +1,27 @@
 import TupleJSON
 
-/// Finds a person by a full name or an id, and checks that both belong together.
+/// Finds an actor by full name or id, and checks that the two belong together.
 ///
-/// The server in the person's id must give this full name, and the server in the full name must lead to this id. Mostly that is one server. But
-/// `ann@example.com` may live at `social.example.com`.
+/// The host in the actor's id must confirm the full name, and the host in the full name must lead to this id. Usually
+/// they are the same host. But `ann@example.com` may live at `social.example.com`.
 package struct ActorResolver: Sendable {
     package enum Step: Sendable {
         /// Fetch this, and call `resume`. There are at most three of these.
         case fetch(Fetch)
         case found(RemotePerson)
-        /// There is no such person, or the person is gone: see `isGone`.
+        /// There is no such actor, or the actor is gone: see `isGone`.
         case nobody
         case silence
     }
 
     private enum Question {
-        /// Which person has this name?
+        /// Looks up the id that belongs to this name.
         case webFinger(FullName)
-        /// Who has this id?
+        /// Fetches the actor document with this id.
         case document(String)
     }
 
-    /// A server's answer about a name.
+    /// A WebFinger response.
     private struct Answer {
         var name: FullName
         var id: String
@@ -40,7 +40,8 @@ package struct ActorResolver: Sendable {
     private var preferredName = ""
     /// The person as the document says. The name is not checked yet.
     private(set) var candidate: RemotePerson?
-    /// Whether the person's server says that the person is gone for ever. Otherwise, a person who is not found may come back, so keep what is stored.
+    /// Whether the actor's instance says that the actor is gone for ever. Otherwise, an actor who is not found may come
+    /// back, so keep the stored data.
     package private(set) var isGone = false
 
     /// - Parameters:
@@ -94,7 +95,7 @@ package struct ActorResolver: Sendable {
         }
     }
 
-    // MARK: - Answers
+    // MARK: - Responses
 
     private mutating func read(answer: JSON, about name: FullName) -> Step {
         let link = (answer["links"]?.values ?? []).first { link in
@@ -102,7 +103,7 @@ package struct ActorResolver: Sendable {
             return link["rel"]?.string == "self" && Documents.mediaTypes.contains(String(type))
         }
         guard let id = link?["href"]?.string, RemoteURL.isValid(id) else { return .nobody }
-        // The subject may name another server than the one that was asked.
+        // The subject may name another host than the one that was asked.
         let subject = answer["subject"]?.string.flatMap { $0.hasPrefix("acct:") ? FullName($0) : nil } ?? name
         answers[name.host] = Answer(name: subject, id: id)
         if candidate == nil {
@@ -119,9 +120,9 @@ package struct ActorResolver: Sendable {
         }
         guard let found = document["id"]?.string else { return .nobody }
         let isKey = document["inbox"] == nil
-        // After a redirect to another server, nothing proves the first URL.
+        // After a redirect to another host, the document proves nothing about the first URL.
         guard !isKey, found == url || found == id && RemoteURL.areOfOneHost(id, url) else {
-            // This is a key, or the person's document under another URL. Believe only what the person's own URL has.
+            // This is a key, or the actor document under another URL. Trust only the document at the actor's own URL.
             let person = isKey ? (document["owner"] ?? document["publicKey"]?["owner"])?.id ?? found : found
             guard person != id, RemoteURL.areOfOneHost(person, url) else { return .nobody }
             question = .document(person)

@@ -3,9 +3,9 @@ import TupleJSON
 /// A document that must be fetched before something can be decided.
 package struct Fetch: Hashable, Sendable {
     package enum Kind: Sendable {
-        /// An ActivityStreams document. The request for it is signed by the site's own actor.
+        /// An ActivityStreams document. The request for it is signed by the instance actor.
         case document
-        /// An answer of WebFinger (RFC 7033).
+        /// A WebFinger response (RFC 7033).
         case webFinger
     }
 
@@ -18,12 +18,12 @@ package struct Fetch: Hashable, Sendable {
 package enum FetchResult: Sendable {
     /// - url: the address after redirects.
     case found(JSON, url: String)
-    /// The server says that the document is gone for ever (410).
+    /// The instance says that the document is gone for ever (410).
     case gone
     /// The URL is that of a page in HTML, which names its document: see `Documents.address(inPage:at:)`.
     case page(document: String)
-    /// There is no such document, or this server may not have it.
+    /// There is no such document, or this instance may not have it.
     case missing
-    /// The server did not answer. It may answer later.
+    /// The instance is unreachable. A later attempt may succeed.
     case silence
 }

@@ -1,4 +1,4 @@
-/// A note that was fetched from its own server, with its author.
+/// A note that was fetched from its own instance, with its author.
 package struct FetchedNote: Sendable {
     package var note: Note
     package var author: RemotePerson
@@ -6,16 +6,16 @@ package struct FetchedNote: Sendable {
     package init(_ note: Note, by author: RemotePerson) { (self.note, self.author) = (note, author) }
 }
 
-/// The new account of somebody who has moved.
+/// The new account of an actor who has moved.
 package enum Successor: Sendable {
-    /// The user name of somebody here.
+    /// The user name of a local user.
     case local(String)
     case remote(RemotePerson)
 }
 
-/// A report by another server (`Flag`). It does not say who complained.
+/// A report from another instance (`Flag`). It does not say who complained.
 package struct RemoteReport: Sendable {
-    /// The user names of the reported people here.
+    /// The user names of the reported local users.
     package var people: [String]
     package var posts: [KnownPost]
     package var comment: String

@@ -1,20 +1,21 @@
 import Sodium
 import TupleJSON
 
-/// Handles one request to an inbox, from its signature to the answer. It holds no socket and no state of the site, so the caller does what `Step` says.
+/// Handles one request to an inbox, from its signature to the response. It holds no socket and no state of the site, so
+/// the caller does what `Step` says.
 ///
-///     var reception = Reception(request, at: site, date: date, now: now)
-///     var step = reception.begin(known)
-///     while case .fetch(let fetch) = step { step = reception.resume(await client.get(fetch), known) }
+///     var inbox = InboxRequest(request, at: site, date: date, now: now)
+///     var step = inbox.begin(known)
+///     while case .fetch(let fetch) = step { step = inbox.resume(await client.get(fetch), known) }
 ///
 /// Nothing is fetched for a request that will be refused anyway.
 package struct InboxRequest: Sendable {
     package enum Step: Sendable {
         /// Fetch this, and call `resume`. There are at most `FederationLimits.fetchesPerActivity` of these.
         case fetch(Fetch)
-        /// Apply this, then answer 202. If it cannot be applied in time, answer 503.
+        /// Apply this, then respond with 202. If it cannot be applied in time, respond with 503.
         case apply(VerifiedActivity)
-        /// Answer with this status. Nothing has to be done.
+        /// Respond with this status. Nothing has to be done.
         case answer(Int)
     }
 
@@ -46,12 +47,12 @@ package struct InboxRequest: Sendable {
     private var signer: RemotePerson?
     private var stage = Stage.done
     private var fetches = 0
-    /// The signer, if fetched anew because the stored key did not fit. Pass this to `remember` whatever the answer is: otherwise, each forged
-    /// request would cause a fetch.
+    /// The signer, if fetched anew because the stored key did not fit. Pass this to `remember` whatever the response
+    /// is: otherwise, each forged request would cause a fetch.
     package private(set) var refreshed: RemotePerson?
-    /// Whether `begin` has answered 202 to somebody who is known here, or to the answer to a follow, because the activity means nothing to this server.
-    /// Another server of the cluster may know more by now, such as a follow that was accepted a moment ago. Wait until this one knows it, too, and call
-    /// `begin` once more.
+    /// Whether `begin` found that the activity has no effect, although it comes from a known actor or responds to a
+    /// follow. Another server of the cluster may know more by now, such as a follow that was accepted a moment ago.
+    /// Wait until this server has caught up, and call `begin` once more.
     package private(set) var isUncertain = false
 
     /// - Parameters:
@@ -73,7 +74,7 @@ package struct InboxRequest: Sendable {
         }
         let hosts = [signature.keyID, activity.actor].map { RemotePerson.host(of: $0) }
         guard RemoteURL.isValid(signature.keyID) else { return .answer(401) }
-        // Nobody else can speak for people here.
+        // No other instance can speak for local users.
         guard !hosts.contains(where: { $0 == site.host || known.isBlocked(host: $0) }) else { return .answer(403) }
         (self.signature, self.activity) = (signature, activity)
         let owner = known.person(keyID: signature.keyID)
@@ -83,14 +84,14 @@ package struct InboxRequest: Sendable {
         let interpreter = Interpreter(site: site, known: known, isCurrent: isCurrent, now: now)
         let person = isForwarded ? known.person(id: activity.actor) : signer
         if case .nothing = interpreter.effect(of: activity, by: person, isForwarded: isForwarded) {
-            // The person who answers a follow may have been found by another server a moment ago.
+            // Another server of the cluster may have stored the actor who accepts or rejects the follow a moment ago.
             isUncertain =
                 signer.map { signature.isValid(for: request, by: $0.key, host: site.host) }
                 ?? (!isForwarded && interpreter.isAnswerToFollow(activity))
             return .answer(202)
         }
         guard let signer else {
-            // A stranger who passes on what others did could make this server fetch anything.
+            // An unknown actor who forwards the activities of others could make this server fetch anything.
             if isForwarded { return .answer(202) }
             return search(ActorResolver(id: activity.actor, keyID: signature.keyID, now: now), known) { .signer($0) }
         }
@@ -112,7 +113,7 @@ package struct InboxRequest: Sendable {
 
     private mutating func fetch(_ wanted: Fetch, _ known: some KnownState) -> Step {
         guard known.allows(wanted.url) else { return finish(.answer(202)) }
-        // If the signer was fetched anew, that is not necessary when the activity comes again.
+        // If the signer was just refreshed, a retry of the delivery needs fewer fetches, so ask for one.
         guard fetches < FederationLimits.fetchesPerActivity else {
             return finish(.answer(refreshed == nil ? 202 : 503))
         }
@@ -156,12 +157,12 @@ package struct InboxRequest: Sendable {
         case .found(let person):
             if known.person(id: person.id) != nil { refreshed = person }
             let next = verified(person, known)
-            // An act that is applied stores the person, too.
+            // Applying the activity stores the actor, too.
             if case .apply = next { refreshed = nil }
             return next
         case .silence: return finish(.answer(503))
         case .nobody where search.isGone:
-            // The key of a deleted account is gone, too. Its server has just confirmed the deletion.
+            // The key of a deleted account is gone, too. Its instance has just confirmed the deletion.
             guard let activity, activity.objectID == activity.actor, activity.type == "Delete",
                 let person = known.person(id: activity.actor)
             else { return finish(.answer(202)) }
@@ -232,7 +233,7 @@ package struct InboxRequest: Sendable {
         }
     }
 
-    // MARK: - Notes from their own server
+    // MARK: - Notes fetched from their origin
 
     private mutating func resume(
         object id: String, from signer: RemotePerson, _ result: FetchResult, _ known: some KnownState
@@ -244,7 +245,8 @@ package struct InboxRequest: Sendable {
         case .gone: return deleted(id, known)
         case .found(let document, _) where document.types.contains("Tombstone"): return deleted(id, known)
         case .found(let document, let url):
-            // The id's own server must have the note. Many servers redirect to any address that a stranger puts into a URL.
+            // The note must come from the host in its id. Many instances redirect to any address that a stranger puts
+            // into a URL.
             guard activity.type != "Delete", document["id"]?.string == id, RemoteURL.areOfOneHost(url, id),
                 !Note.types.isDisjoint(with: document.types),
                 let note = Note(in: .object([JSON.Member("object", document)])),
@@ -257,7 +259,7 @@ package struct InboxRequest: Sendable {
         }
     }
 
-    /// Deletes a post that is gone at its own server.
+    /// Deletes a post that is gone at its own instance.
     private mutating func deleted(_ id: String, _ known: some KnownState) -> Step {
         guard let activity, let post = known.post(uri: id), let person = known.person(id: activity.actor),
             person.name == post.author
@@ -318,7 +320,7 @@ package struct InboxRequest: Sendable {
 }
 
 extension VerifiedActivity.Kind {
-    /// Whether people here see the person because of this, so that the profile should not be old.
+    /// Whether the action shows the actor to local users, so that the profile should be up to date.
     fileprivate var isShown: Bool {
         switch self {
         case .follow, .post, .like, .boost, .boostNote: true

@@ -1,6 +1,6 @@
 import TupleJSON
 
-/// An activity that another server sent, before anything in it is believed.
+/// An activity that another instance sent, before any of it is verified.
 struct IncomingActivity: Sendable {
     let type: String
     /// Empty only for an activity within another one that does not say it.
@@ -21,7 +21,7 @@ struct IncomingActivity: Sendable {
         else { return nil }
         if case .object = object {} else if object.string == nil { return nil }
         if let id = document["id"]?.string {
-            // An id at another server could be that of somebody else's activity.
+            // An id at another instance could be that of somebody else's activity.
             guard RemoteURL.areOfOneHost(id, author) else { return nil }
             self.id = id
         } else {

@@ -1,4 +1,4 @@
-/// What this server knows already, and can answer at once. Receiving asks it before it fetches anything.
+/// The local state, which this server can read without waiting. It is consulted before anything is fetched.
 package protocol KnownState: Sendable {
     /// The address of this site, from which nothing is fetched; nil if federation was never on.
     var ownAddress: SiteAddress? { get }
@@ -6,25 +6,26 @@ package protocol KnownState: Sendable {
     func person(id: String) -> RemotePerson?
     /// The person whose document has the key with this id.
     func person(keyID: String) -> RemotePerson?
-    /// Whether somebody has an active account here with exactly this user name.
+    /// Whether an active local account has exactly this user name.
     func isLocalUser(_ name: String) -> Bool
-    /// The post with this id, from here or elsewhere.
+    /// The local or remote post with this id.
     func post(uri: String) -> KnownPost?
     /// Whether an admin blocks this host, or a domain above it. Ask also with full names, because rules can be about one person.
     func isBlocked(host: String) -> Bool
     /// Whether one of two people blocks the other.
     func isBlocked(_ name: String, _ other: String) -> Bool
-    /// Whether a follow links the person to anybody here.
+    /// Whether the remote actor follows a local user, or is followed by one.
     func isLinked(_ name: String) -> Bool
-    /// Whether anybody here follows this person elsewhere, so that their posts are wanted.
+    /// Whether a local user follows this remote actor, so that the actor's posts are wanted.
     func isFollowed(_ name: String) -> Bool
-    /// Whether somebody here asked to follow this person elsewhere, or follows them already.
+    /// Whether the local user has asked to follow this remote actor, or already follows them.
     func hasAsked(_ name: String, toFollow other: String) -> Bool
-    /// The id of the tuple that says so; nil if this is not known. Then an answer to a former follow counts, too.
+    /// The id of the follow's tuple; nil if it is unknown. Then an `Accept` or `Reject` of an earlier follow counts,
+    /// too.
     func follow(of other: String, by name: String) -> UInt64?
-    /// Whether this person elsewhere may read a post, which need not be for everybody.
+    /// Whether this remote actor may read a post, which need not be public.
     func mayRead(_ post: UInt64, _ name: String) -> Bool
-    /// The ids of the accounts elsewhere that may move to this person here.
+    /// The ids of the remote accounts that may move to this local user.
     func aliases(of name: String) -> [String]
     /// Whether an admin ignores reports from this host.
     func refusesReports(from host: String) -> Bool
@@ -40,7 +41,7 @@ extension KnownState {
         return RemoteURL.isValid(url) && host != ownAddress?.host && !isBlocked(host: host)
     }
 
-    /// Whether an admin blocks the person, or one of the two servers in the person's name and id.
+    /// Whether an admin blocks the person, or one of the two hosts in the person's name and id.
     func refuses(_ person: RemotePerson) -> Bool {
         let host = person.name.split(separator: "@").last.map { String($0) } ?? ""
         return [person.host, host, person.name].contains { isBlocked(host: $0) }
@@ -51,9 +52,9 @@ package struct KnownPost: Hashable, Sendable {
     package var id: UInt64
     /// The author's name: `ada`, or `bea@b.example`.
     package var author: String
-    /// Whether other servers may know of the post.
+    /// Whether other instances may know of the post.
     package var isForAll: Bool
-    /// Whether the post is from elsewhere and was fetched. If its server sends it later, that is still news.
+    /// Whether the post is remote and was fetched. If its instance delivers it later, it still counts as new.
     package var isFetched = false
 
     package init(id: UInt64, author: String, isForAll: Bool) {
@@ -61,29 +62,29 @@ package struct KnownPost: Hashable, Sendable {
     }
 }
 
-/// Something that a person elsewhere did, and that was checked. `Microblog` applies it in one transaction.
+/// A verified activity of a remote actor. `Microblog` applies it in one transaction.
 package struct VerifiedActivity: Sendable {
     package indirect enum Kind: Sendable {
-        /// Follows the person here with this user name.
+        /// Follows the local user with this user name.
         case follow(String)
-        /// - answers: the post that the note answers, if it is known here.
+        /// - answers: the post that the note replies to, if this instance knows it.
         case post(Note, answers: KnownPost?)
         case edit(Note)
         /// - uri: the post's id.
         case delete(uri: String)
         case like(KnownPost)
         case boost(KnownPost)
-        /// Boosts a post elsewhere that nobody here knew. It was fetched from its own server.
+        /// Boosts a remote post that this instance did not know. The post was fetched from its origin.
         case boostNote(FetchedNote)
-        /// Accepts the follow of the person here with this user name.
+        /// Accepts the follow of the local user with this user name.
         case accept(String)
-        /// Refuses this follow, or ends it.
+        /// Rejects this follow, or ends it.
         case reject(String)
         /// The person has moved to another account, whose document names the old one. `RemotePerson.successor` has its id.
         case move(to: Successor)
-        /// Another server reports people or posts here.
+        /// Another instance reports local users or posts.
         case report(RemoteReport)
-        /// Blocks the person here with this user name.
+        /// Blocks the local user with this user name.
         case block(String)
         /// The profile has changed. The new one is in `person`.
         case changeProfile
@@ -99,8 +100,9 @@ package struct VerifiedActivity: Sendable {
     /// The SHA-256 of the body: see `SeenActivity`.
     package var digest: [UInt8]
 
-    /// The id by which the act can be undone: that of the post for posts, because a `Delete` names the post, and else that of the activity. Pass it to
-    /// `SeenActivity.apply`, and the ids in `delete` and `undo` to `SeenActivity.undo`.
+    /// The id by which the activity can be undone: that of the post for posts, because a `Delete` names the post, and
+    /// else that of the activity. Pass it to `SeenActivity.apply`, and the ids in `delete` and `undo` to
+    /// `SeenActivity.undo`.
     package var undoableID: String { if case .post(let note, _) = kind { note.id } else { id } }
 
     package init(_ kind: Kind, by person: RemotePerson, id: String, digest: [UInt8]) {

@@ -2,8 +2,8 @@ import TupleJSON
 
 /// Finds the person or post at an address.
 ///
-/// People copy the address of a page. Its server answers with the document if asked for it, names the document in the page, or shows somebody from
-/// another server.
+/// People copy the address of a page. Its instance may return the document when asked for it, link to the document in
+/// the page, or show an actor of a third instance.
 package struct AddressSearch: DocumentSearch {
     package enum Found: Sendable {
         case person(RemotePerson)
@@ -68,7 +68,8 @@ package struct AddressSearch: DocumentSearch {
         case .gone: return finish(.nothing)
         case .page(let document) where !asked.contains(document): return ask(document, known)
         case .missing, .page:
-            // Some servers have profiles without a document at the page's address, and no server has documents of other servers' people.
+            // Some instances have no document at the address of a profile page, and none serves the documents of other
+            // instances' actors.
             guard let name = address.suggestedName else { return finish(.nothing) }
             return person(named: name, known)
         case .found(let document, _):

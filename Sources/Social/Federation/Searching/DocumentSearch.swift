@@ -1,4 +1,4 @@
-/// Finds something at other servers by one fetch after another. It holds no socket, so the caller fetches.
+/// Finds something at other instances by one fetch after another. It holds no socket, so the caller fetches.
 ///
 ///     var step = search.begin(known)
 ///     while case .fetch(let fetch) = step { step = search.resume(await client.get(fetch, at: site), known) }
@@ -14,6 +14,6 @@ package enum SearchStep<Found: Sendable>: Sendable {
     case found(Found)
     /// There is no such thing, or this site may not have it.
     case nothing
-    /// A server did not answer.
+    /// An instance was unreachable.
     case silence
 }

@@ -1,6 +1,6 @@
 import TupleJSON
 
-/// Finds one public note at its own server, and its author.
+/// Finds one public note at its own instance, and its author.
 struct NoteSearch: DocumentSearch {
     private enum Stage {
         case document(String)
@@ -8,7 +8,7 @@ struct NoteSearch: DocumentSearch {
         case done
     }
 
-    /// Some servers show a note at several addresses. One of them leads to the note's own.
+    /// Some instances show a note at several addresses. One of them leads to the note's own.
     private static let maximumDocuments = 2
 
     private let url: String
@@ -17,7 +17,7 @@ struct NoteSearch: DocumentSearch {
     private let authors: [String: RemotePerson]
     private var stage = Stage.done
     private var documents = 0
-    /// The note as its server wrote it. It also names the answers.
+    /// The note as its instance served it. It also names the collection of replies.
     private(set) var document: JSON?
 
     init(_ url: String, now: UInt64, authors: [String: RemotePerson] = [:]) {
@@ -57,7 +57,8 @@ struct NoteSearch: DocumentSearch {
         guard !Note.types.isDisjoint(with: document.types), let id = document["id"]?.string else {
             return finish(.nothing)
         }
-        // After a redirect to another server, nothing proves the first URL. And a copy of a note proves nothing about its author.
+        // After a redirect to another host, the document proves nothing about the first URL. And a copy of a note
+        // proves nothing about its author.
         guard id == place || id == url && RemoteURL.areOfOneHost(id, place) else {
             return id == url ? finish(.nothing) : ask(id, known)
         }

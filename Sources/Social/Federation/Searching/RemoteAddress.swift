@@ -1,9 +1,9 @@
 import Foundation
 import WebBasics
 
-/// The name or URL of a person or post elsewhere, as people copy or type it.
+/// The name or URL of a remote actor or post, as people copy or type it.
 package enum RemoteAddress: Hashable, Sendable {
-    /// Such as `bea@b.example`.
+    /// A full name, such as `bea@b.example`.
     case name(String)
     /// The URL of a profile or post. It may be that of a page or of a document.
     case url(String)
@@ -16,8 +16,9 @@ package enum RemoteAddress: Hashable, Sendable {
         }
     }
 
-    /// The full name in the URL of a profile: `bea@b.example` for `https://b.example/@bea`. The name under which others know the person may have
-    /// another host. Nil for the URLs of posts, unless another server shows them with their author's full name.
+    /// The full name in the URL of a profile: `bea@b.example` for `https://b.example/@bea`. The name under which others
+    /// know the person may have another host. Nil for the URLs of posts, unless another instance shows them with their
+    /// author's full name.
     package var suggestedName: String? {
         guard case .url(let url) = self else { return nil }
         let parts = url.dropFirst(8).prefix { $0 != "?" }.split(separator: "/").dropFirst()
@@ -39,7 +40,7 @@ package enum RemoteAddress: Hashable, Sendable {
         self = address
     }
 
-    // MARK: - What surrounds an address
+    // MARK: - Punctuation around an address
 
     private static let openingSigns = Set("<([{\"'`*“”„«»‹›‘’")
     private static let closingSigns = Set(">\"'`*“”„«»‹›‘’.,;:!?…|")
@@ -91,7 +92,8 @@ package enum RemoteAddress: Hashable, Sendable {
     private static let tabs: Set<Substring> = ["with_replies", "media", "featured", "followers", "following", "tagged"]
     /// The same for parts of a post.
     private static let postTabs: Set<Substring> = ["reblogs", "favourites", "quotes", "embed"]
-    /// The paths of people and posts at common servers begin with these. Without a scheme, other text with slashes is no address.
+    /// The paths of people and posts at common instances begin with these. Without a scheme, other text with slashes is
+    /// no address.
     private static let folders: Set<Substring> = [
         "users", "u", "c", "profile", "author", "notes", "notice", "objects", "posts", "p", "w", "web", "deck",
     ]
@@ -110,9 +112,9 @@ package enum RemoteAddress: Hashable, Sendable {
         if parts.count > 1, ["web", "deck"].contains(parts[0]), parts[1].hasPrefix("@") { parts.removeFirst() }
         if parts.count > 1, parts[0].hasPrefix("@"), tabs.contains(parts[1]) { parts.removeSubrange(1...) }
         if parts.count == 3, parts[0].hasPrefix("@"), postTabs.contains(parts[2]) { parts.removeLast() }
-        // Another server shows this profile.
+        // Another instance shows this profile.
         if let last = parts.last, let name = fullName(last) { return .name(name) }
-        // Other servers may need the query, and the slash at the end.
+        // Other instances may need the query, and the slash at the end.
         let isPlain = parts.first?.hasPrefix("@") == true || parts.first == "users"
         let path = isPlain ? "/" + parts.joined(separator: "/") : target.hasPrefix("/") ? String(target) : "/\(target)"
         let url = "https://\(host)\(RemoteURL.encoded(path))"
@@ -121,7 +123,7 @@ package enum RemoteAddress: Hashable, Sendable {
 }
 
 extension RemoteURL {
-    /// The host that somebody wrote, as other servers know it: `xn--bcher-kva.example` for `Bücher.example`.
+    /// The host that somebody wrote, as other instances know it: `xn--bcher-kva.example` for `Bücher.example`.
     /// - Returns: nil for names without a dot, addresses such as `127.0.0.1`, and other text.
     static func host(written text: some StringProtocol) -> String? {
         var host = text.lowercased()
@@ -139,7 +141,7 @@ extension RemoteURL {
         return host.contains(".") && isHost(host) ? host : nil
     }
 
-    /// Encodes what no URL may contain, such as letters of other scripts.
+    /// Percent-encodes the bytes that no URL may contain, such as letters of other scripts.
     static func encoded(_ path: String) -> String {
         PercentCoding.encode(path, keeping: isAllowed)
     }

@@ -2,26 +2,26 @@ import TupleJSON
 
 /// Finds several notes: those above one in its thread, those below it, or the latest of a person.
 ///
-/// Other servers may answer anything, so each note is believed only if its own server has it, each address is asked once, and the number of fetches
-/// is limited.
+/// Other instances may return anything. So a note is trusted only if it comes from its origin, each address is fetched
+/// once, and the number of fetches is limited.
 package struct ThreadResolver: DocumentSearch {
     package enum Place: Sendable {
         /// The post with this id and those above it, up to the first one that is known here.
         case above(String)
-        /// The answers to the post with this id.
+        /// The replies to the post with this id.
         case below(String)
         /// The latest public posts of a person.
         case by(RemotePerson)
     }
 
-    /// The notes, the oldest first. After silence or an error in the middle, these are the notes that were found until then.
+    /// The notes, oldest first. If a fetch fails midway, these are the notes that were found until then.
     package typealias Found = [FetchedNote]
 
     private enum Item {
         /// The id of a note, or the whole note.
         /// - from: the address of the document that has it.
         case note(JSON, from: String)
-        /// The address of a collection, of one of its pages, or of a note that names its answers.
+        /// The address of a collection, of one of its pages, or of a note that names its replies.
         case list(String)
     }
 
@@ -44,10 +44,10 @@ package struct ThreadResolver: DocumentSearch {
     private var fetches = 0
     private var lists = 0
     private var notes: [FetchedNote] = []
-    /// The ids of `notes`, and of the post whose answers are wanted.
+    /// The ids of `notes`, and of the post whose replies are wanted.
     private var found: Set<String> = []
     private var authors: [String: RemotePerson] = [:]
-    /// Hosts that did not answer. They are not asked again.
+    /// Unreachable hosts. They are not asked again.
     private var silent: Set<String> = []
     private var lastHost = ""
     private var hasAnswer = false
@@ -92,7 +92,7 @@ package struct ThreadResolver: DocumentSearch {
                 guard let id = note.id, asked.insert(id).inserted, known.post(uri: id) == nil else { continue }
                 var search = NoteSearch(id, now: now, authors: authors)
                 var step = search.begin(known)
-                // The page is from the note's own server, which need not be asked again.
+                // The page is from the note's own instance, which need not be asked again.
                 if note.string == nil, case .fetch = step, RemoteURL.areOfOneHost(id, page) {
                     step = search.resume(.found(note, url: id), known)
                 }
@@ -157,7 +157,7 @@ package struct ThreadResolver: DocumentSearch {
 
     private var inOrder: [FetchedNote] {
         guard case .below = place else { return notes.reversed() }
-        // An answer comes after its post, even if the clock of its server is wrong.
+        // A reply comes after its parent, even if the clock of its instance is wrong.
         var times: [String: UInt64] = [:]
         for note in notes.map(\.note) {
             let answered = note.inReplyTo.flatMap { times[$0] } ?? 0
@@ -174,7 +174,7 @@ package struct ThreadResolver: DocumentSearch {
             if case .silence = result { silent.insert(lastHost) }
             return
         }
-        // After a redirect to another server, nothing proves that this is the list.
+        // After a redirect to another host, nothing proves that this is the list.
         guard RemoteURL.areOfOneHost(url, place) else { return }
         hasAnswer = true
         if Note.types.isDisjoint(with: document.types) {
@@ -185,7 +185,7 @@ package struct ThreadResolver: DocumentSearch {
     }
 
     /// Reads a collection, or a page of one. Instead of it, there may be only its address, or a list of notes.
-    /// - url: the address of the document that has it. Its server must have all pages.
+    /// - url: the address of the document that has it. Its instance must have all pages.
     private mutating func read(list: JSON, from url: String) {
         if let address = list.string {
             if RemoteURL.areOfOneHost(address, url) { add(.list(address)) }

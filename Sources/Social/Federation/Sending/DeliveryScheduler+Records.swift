@@ -1,11 +1,12 @@
 import TupleSpace
 
-/// Records what other servers have received.
+/// Records which activities other instances have received.
 ///
-/// A record about a server and its late acts are always written together. The position of all others moves only in a write that has everything that is
-/// new, so whenever this server dies, the next one finds each act that is still owed.
+/// An instance's record and its late activities are always written together. The shared position of all other instances
+/// moves only in a write that includes every change. So whenever this server dies, the next one finds each activity
+/// that is still undelivered.
 extension DeliveryScheduler {
-    /// One write, and what the space has after it.
+    /// One write, and the state of the space after it.
     struct Writing: Sendable {
         struct Change: Sendable {
             var host: String
@@ -17,15 +18,16 @@ extension DeliveryScheduler {
         var changes: [Change] = []
         var position: UInt64?
         var heard: Set<String> = []
-        /// Acts with `deleting` that are replaced.
+        /// Activities with `deleting` that are replaced.
         var deletions: [UInt64] = []
         var steps: [Transaction.Step] = []
         /// Whether nothing else is left to record.
         var isComplete = true
     }
 
-    /// The steps that record everything new since the last call; empty if there is nothing. They also turn deletions into acts that are sent, after a
-    /// minute. Call this again only after `recorded`, so that one write covers all that has gathered meanwhile.
+    /// The steps that record all changes since the last call; empty if there are none. They also turn deletions that
+    /// are a minute old into activities to deliver. Call this again only after `recorded`, so that one write covers all
+    /// changes in between.
     package mutating func record(at now: UInt64) -> [Transaction.Step] {
         guard writing == nil else { return [] }
         if let deletions = deletions(at: now) {
@@ -55,7 +57,8 @@ extension DeliveryScheduler {
         for name in hosts.compactMap({ $0.value.isForgettable(position) ? $0.key : nil }) { hosts[name] = nil }
     }
 
-    /// The write may have been done nevertheless, so nobody knows what the space has. The next write replaces it in any case.
+    /// The failed write may still have been committed, so the contents of the space are unknown. The next write
+    /// replaces the records in any case.
     private mutating func repeatLater(_ failed: Writing) {
         (isChanged, hasSent) = (true, true)
         heard.formUnion(failed.heard)
@@ -87,7 +90,8 @@ extension DeliveryScheduler {
     // MARK: - Progress
 
     private func progress(movesPosition: Bool) -> Writing {
-        // Everybody has received the acts before the first one that still waits. Servers that are behind have records of their own.
+        // Every instance has received the activities before the first one that is still queued. Instances that are
+        // behind have records of their own.
         let reached = hosts.values.reduce(assigned) { reached, host in
             host.isBehind ? reached : min(reached, host.queue.first.map { $0 - 1 } ?? reached)
         }
@@ -115,7 +119,8 @@ extension DeliveryScheduler {
         return writing
     }
 
-    /// What is new about each server, if all others have everything up to a position. The order is the same in each run.
+    /// The changes to each instance's records, given that all other instances have everything up to a position. The
+    /// order is the same in each run.
     private func changes(_ position: UInt64) -> [Writing.Change] {
         heard.union(hosts.lazy.compactMap { $0.value.isStored(position) ? nil : $0.key }).sorted().map { name in
             let host = hosts[name] ?? HostProgress(host: name)
@@ -167,7 +172,7 @@ extension DeliveryScheduler {
 }
 
 extension HostProgress {
-    /// Whether the space has all that is needed about the server.
+    /// Whether the stored records of the instance are up to date.
     fileprivate func isStored(_ position: UInt64) -> Bool {
         neededRecord(position) == storedRecord && late == storedLate
     }

@@ -1,16 +1,17 @@
 import TupleSpace
 
-/// Decides which server gets which act when, and what to do with its answer. One server of the cluster has a courier at a time. If it dies, the next
-/// one begins with the records in `FederationSpaces.hosts`.
+/// Decides which instance gets which activity when, and how to handle the response. One server of the cluster runs the
+/// scheduler at a time. If it dies, the next one starts from the records in `FederationSpaces.hosts`.
 ///
-/// Each server gets its acts one at a time, in the order of their ids. Only follows of different people, and the answers to them, may go together.
-/// Nothing is kept for an act that a silent server must receive later: the position in its record and `Recipients` say so.
+/// Each instance gets its activities one at a time, in the order of their ids. Only follows between different people,
+/// and the responses to them, may go out together. No memory is kept for an activity that an unreachable instance must
+/// receive later: the position in its record and `Recipients` determine it.
 package struct DeliveryScheduler: Sendable {
-    /// Something that has to be done with another server. There is at most one for each server at a time, one more for a late act, and some for
-    /// follows.
+    /// One piece of work for another instance. Each instance has at most one at a time, one more for a late activity,
+    /// and several for follows.
     package enum DeliveryTask: Hashable, Sendable {
         case deliver(OutboxEntry, to: String)
-        /// Fetch the addressed people of this server again, because an inbox has moved or a person is gone.
+        /// Fetch the addressed actors of this instance again, because an inbox has moved or an actor is gone.
         case refresh(OutboxEntry, at: String)
 
         package var host: String {
@@ -27,41 +28,41 @@ package struct DeliveryScheduler: Sendable {
     }
 
     package enum Outcome: Hashable, Sendable {
-        /// The server answered.
+        /// The instance responded.
         /// - pause: the milliseconds in its header `Retry-After`, or 0.
         case answered(status: Int, pause: UInt64 = 0)
         case silence
-        /// There was nothing to send. For example, the post is deleted by now, or nobody at that server is left.
+        /// There was nothing to send. For example, the post has been deleted, or no recipient is left at that instance.
         case nothing
-        /// The people were fetched again.
+        /// The actors were fetched again.
         case refreshed
     }
 
     var entries = OutboxQueue()
-    /// The servers that have something to receive, or a record.
+    /// The instances that have something to receive, or a record.
     var hosts: [String: HostProgress] = [:]
-    /// The newest act whose recipients are known.
+    /// The newest activity whose recipients are known.
     var assigned: UInt64
-    /// Servers that may have an errand now.
+    /// Instances that may have a task now.
     private var ready: Set<String> = []
-    /// No other server has an errand before this time.
+    /// No instance outside `ready` has a task before this time.
     private var alarm: UInt64 = 0
     var deletions = PendingDeletions()
 
-    /// The act in the record of `HostRecord.others`.
+    /// The activity in the record of `HostRecord.others`.
     var position: UInt64
-    /// Silent servers that have sent something. The next record removes their `HeardRecord`.
+    /// Unreachable instances that have sent us something. The next record removes their `HeardRecord`.
     var heard: Set<String> = []
     /// Whether something may have to be recorded.
     var isChanged = true
-    /// Whether a server has received something since the last record.
+    /// Whether an instance has received something since the last record.
     var hasSent = false
-    /// The write that is under way.
+    /// The write that is in flight.
     var writing: Writing?
 
     /// - Parameters:
-    ///   - acts: all acts that exist, in any order.
-    ///   - hosts, late: the records of the courier before this one.
+    ///   - acts: all activities that exist, in any order.
+    ///   - hosts, late: the records of the previous scheduler.
     package init(_ entries: [OutboxEntry], _ hosts: [HostRecord], _ late: [LateRecord]) {
         position = hosts.first { $0.host == HostRecord.others }?.sent ?? 0
         assigned = position
@@ -73,21 +74,21 @@ package struct DeliveryScheduler: Sendable {
         }
     }
 
-    // MARK: - News
+    // MARK: - Events
 
-    /// An act was written. Acts must come in the order of their ids.
+    /// An activity was written. Activities must come in the order of their ids.
     package mutating func add(_ entry: OutboxEntry) {
         entries.add(entry)
         if entry.action == .deleting { deletions.add(entry) }
     }
 
-    /// The act's lease has ended, or its tuple was taken.
+    /// The activity's lease has ended, or its tuple was taken.
     package mutating func remove(_ entry: UInt64) {
         entries.remove(entry)
         deletions.remove(entry)
     }
 
-    /// The server has sent us something, so it can be reached again. The next record removes its `HeardRecord`.
+    /// The instance has sent us something, so it is reachable again. The next record removes its `HeardRecord`.
     package mutating func hear(from host: String) {
         heard.insert(host)
         hosts[host]?.hear()
@@ -97,7 +98,7 @@ package struct DeliveryScheduler: Sendable {
 
     // MARK: - Work
 
-    /// The errands that can begin now. Each is returned once, until `finish` is called.
+    /// The tasks that can begin now. Each is returned once, until `finish` is called.
     /// - now: milliseconds since 1970.
     package mutating func begin(at now: UInt64, _ recipients: some Recipients) -> [DeliveryTask] {
         assign(at: now, recipients)
@@ -111,7 +112,8 @@ package struct DeliveryScheduler: Sendable {
         return names.flatMap { tasks(for: $0, at: now, recipients) }
     }
 
-    /// Finds out who must receive the newest acts. That may be thousands of people, so it is asked once for each act.
+    /// Finds out who must receive the newest activities. That may be thousands of people, so it is asked once for each
+    /// activity.
     private mutating func assign(at now: UInt64, _ recipients: some Recipients) {
         while let entry = entries.first(after: assigned, where: { _ in true }) {
             assigned = entry.id
@@ -160,7 +162,7 @@ package struct DeliveryScheduler: Sendable {
         return next.needsRefresh ? .refresh(entry, at: host) : .deliver(entry, to: host)
     }
 
-    /// The act that the server receives next in its turn; nil if there is none, or if it must wait.
+    /// The activity that the instance receives next in its turn; nil if there is none, or if it must wait.
     private mutating func nextEntry(
         for host: inout HostProgress, at now: UInt64, _ recipients: some Recipients
     ) -> OutboxEntry? {
@@ -171,7 +173,7 @@ package struct DeliveryScheduler: Sendable {
                 if next.isEmpty { host.catchUp(to: assigned) } else { host.resume(with: next) }
                 isChanged = true
             }
-            // A companion of the last act may still be under way.
+            // A companion of the last activity may still be in flight.
             guard host.attempt?.isInFlight != true else { return nil }
             guard let entry = host.queue.first.flatMap({ entries[$0] }) else { return nil }
             // An edit or deletion must not overtake the post. And if a deletion may still be undone, it is not certain yet what must be sent.
@@ -181,7 +183,7 @@ package struct DeliveryScheduler: Sendable {
         }
     }
 
-    /// The next acts for a server that is behind: one, or several about follows.
+    /// The next activities for an instance that is behind: one, or several about follows.
     private func waiting(for host: HostProgress, _ recipients: some Recipients) -> [UInt64] {
         let (name, late) = (host.record.host, Set(host.late.map(\.entry)))
         let limit = host.isSilent ? 1 : FederationLimits.followsAtOnce
@@ -198,16 +200,17 @@ package struct DeliveryScheduler: Sendable {
         return waiting
     }
 
-    /// Begins further acts about follows beside the one that is under way. A thousand people of one server may follow somebody within a minute. Or
-    /// somebody moves there whom thousands here follow. Later posts would otherwise wait for all of them. All other acts wait: a post must not arrive before
-    /// the answer that makes somebody a follower.
+    /// Starts more follow activities beside the one that is in flight. A thousand actors of one instance may follow a
+    /// local user within a minute, or an actor with thousands of local followers may move there. Later posts would
+    /// otherwise wait for all of these. Other activities keep their order: a post must not arrive before the `Accept`
+    /// that makes its recipient a follower.
     private func follows(for name: String, _ host: inout HostProgress) -> [DeliveryTask] {
         guard let first = host.attempt, first.isInFlight, !first.needsRefresh, !host.isSilent,
             entries[first.entry]?.isAboutFollow == true
         else { return [] }
         var (tasks, people): ([DeliveryTask], Set<[String]>) = ([], [])
         for id in host.queue.prefix(FederationLimits.followsAtOnce) {
-            // What concerns the same two people must arrive in its order.
+            // Activities between the same two people must arrive in order.
             guard let entry = entries[id], entry.isAboutFollow, people.insert([entry.person] + entry.to).inserted,
                 !host.late.contains(where: { entries[$0.entry]?.object == entry.object })
             else { break }
@@ -216,8 +219,8 @@ package struct DeliveryScheduler: Sendable {
         return tasks
     }
 
-    /// Lets later acts overtake this one.
-    /// - Returns: false if there are too many such acts. Then the server is tried again later.
+    /// Lets later activities overtake this one.
+    /// - Returns: false if too many activities are postponed already. Then the instance is tried again later.
     private mutating func postpone(
         _ entry: UInt64, of host: inout HostProgress, until time: UInt64, failures: Int = 0, at now: UInt64
     ) -> Bool {
@@ -231,7 +234,8 @@ package struct DeliveryScheduler: Sendable {
         return true
     }
 
-    /// The late act that is due first, and when. Of several acts about one post, only the oldest can be sent.
+    /// The late activity that is due first, and when. Of several activities about one post, only the oldest can be
+    /// sent.
     private func nextLate(of host: HostProgress, at now: UInt64) -> (OutboxEntry, UInt64)? {
         var objects: Set<UInt64> = []
         let first = host.late.compactMap { record -> (OutboxEntry, UInt64)? in
@@ -246,23 +250,23 @@ package struct DeliveryScheduler: Sendable {
     // MARK: - Outcomes
 
     private enum Verdict {
-        /// The act is delivered, or can never be.
+        /// The activity is delivered, or can never be.
         case settled
         case moved
-        /// The server is overloaded or gone for now.
+        /// The instance is overloaded or down.
         case pause(UInt64)
-        /// The server answers, but cannot take this act now.
+        /// The instance responds, but cannot take this activity now.
         case late
 
         var isSettled: Bool { if case .settled = self { true } else { false } }
     }
 
-    /// The answers of a proxy whose server is down. Those above 520 are Cloudflare's.
+    /// The statuses of a proxy whose backend is down. Those above 520 are Cloudflare's.
     private static let down: Set = [502, 504, 521, 522, 523, 524]
-    /// After so many of these, which takes six hours, the act itself may be what brings the server down.
+    /// After this many such responses, which takes six hours, the activity itself may be what brings the instance down.
     private static let triesOfDown = 6
 
-    /// - failures: how often the server has failed in a row.
+    /// - failures: how often the instance has failed in a row.
     private static func verdict(
         _ outcome: Outcome, _ attempt: HostProgress.Attempt, after failures: Int = 0
     ) -> Verdict {
@@ -357,14 +361,14 @@ package struct DeliveryScheduler: Sendable {
 
     // MARK: - Time
 
-    /// The next time at which `begin` or `record` has something to do without any news, in milliseconds since 1970; 0 if they have something to do now.
-    /// Nil if that is never the case.
+    /// The next time at which `begin` or `record` has something to do without a new event, in milliseconds since 1970;
+    /// 0 if they have something to do now. Nil if that is never the case.
     package func nextTime(_ recipients: some Recipients) -> UInt64? {
         if !ready.isEmpty || assigned < entries.newest || isChanged && writing == nil { return 0 }
         return nextDue
     }
 
-    /// The time at which a server, a late act or a deletion is due.
+    /// The time at which an instance, a late activity or a deletion is due.
     var nextDue: UInt64? {
         let due = min(alarm, writing == nil ? deletions.nextTime ?? .max : .max)
         return due == .max ? nil : due

@@ -1,34 +1,34 @@
-/// What another server has received, and what it receives next.
+/// The delivery state of one instance: the activities that it has received, and those that are next.
 struct HostProgress: Sendable {
-    /// The try of one act, until the act is settled or another one comes first.
+    /// The attempt to deliver one activity, until the activity is settled or another one comes first.
     struct Attempt: Sendable {
         let entry: UInt64
         var isInFlight = false
-        /// An inbox has moved, so fetch the people again first. `isRefreshed` says that this was done.
+        /// An inbox has moved, so fetch the actors again first. `isRefreshed` says that this was done.
         var needsRefresh = false
         var isRefreshed = false
     }
 
-    /// The state of an act that was sent beside the first one in the queue.
+    /// The state of an activity that was sent beside the first one in the queue.
     enum Companion: Sendable {
         case inFlight, done
-        /// The act is tried again when it is the first one.
+        /// The activity is tried again when it is the first one.
         case failed
     }
 
     var record: HostRecord
-    /// The next acts, oldest first.
+    /// The next activities, oldest first.
     private(set) var queue: [UInt64] = []
-    /// Whether further acts for this server exist that are not in the queue. They are searched when it is their turn, so a server that does not answer
-    /// needs no memory for each act.
+    /// Whether this instance has more activities waiting than the queue holds. They are looked up when it is their
+    /// turn, so an unreachable instance needs no memory for each activity.
     private(set) var isBehind = false
     var attempt: Attempt?
-    /// Acts that need not wait for the first one: see `DeliveryScheduler.follows`.
+    /// Activities that need not wait for the first one: see `DeliveryScheduler.follows`.
     private(set) var companions: [UInt64: Companion] = [:]
-    /// Acts that are retried separately, oldest first.
+    /// Activities that are retried separately, oldest first.
     var late: [LateRecord] = []
     var lateAttempt: Attempt?
-    /// When the server did not answer last, in milliseconds since 1970.
+    /// When a delivery to the instance last failed, in milliseconds since 1970.
     private var lastFailure: UInt64 = 0
 
     /// The records in the space.
@@ -44,9 +44,9 @@ struct HostProgress: Sendable {
 
     var isSilent: Bool { record.silentSince != 0 }
 
-    // MARK: - Waiting acts
+    // MARK: - Waiting activities
 
-    /// Adds an act that is newer than all before.
+    /// Adds an activity that is newer than all before.
     mutating func enqueue(_ entry: UInt64, at now: UInt64) {
         guard entry > record.sent, !isBehind, !late.contains(where: { $0.entry == entry }) else { return }
         guard queue.count < FederationLimits.queuePerHost else { return fallBehind(at: now) }
@@ -58,14 +58,14 @@ struct HostProgress: Sendable {
         record.nextTry = max(1, time)
     }
 
-    /// Continues with acts that were searched.
+    /// Continues with activities that were searched.
     mutating func resume(with entries: [UInt64]) {
         queue = entries
         companions = companions.filter { $0.value != .failed }
         promote()
     }
 
-    /// No act up to this one is left for the server.
+    /// No activity up to this one is left for the instance.
     mutating func catchUp(to entry: UInt64) {
         isBehind = false
         (record.sent, record.nextTry) = (max(record.sent, entry), 0)
@@ -75,7 +75,7 @@ struct HostProgress: Sendable {
 
     // MARK: - Companions
 
-    /// - Returns: false if the act was begun before.
+    /// - Returns: false if the activity was begun before.
     mutating func beginCompanion(_ entry: UInt64) -> Bool {
         guard companions[entry] == nil else { return false }
         companions[entry] = .inFlight
@@ -84,7 +84,7 @@ struct HostProgress: Sendable {
 
     mutating func finishCompanion(_ entry: UInt64, isSettled: Bool) { companions[entry] = isSettled ? .done : .failed }
 
-    /// After the first act is settled, its companions take its place.
+    /// After the first activity is settled, its companions take its place.
     private mutating func promote() {
         guard !companions.isEmpty else { return }
         companions = companions.filter { $0.key > record.sent }
@@ -101,7 +101,7 @@ struct HostProgress: Sendable {
 
     // MARK: - Outcomes
 
-    /// The act needs no further try, at least not in its turn.
+    /// The activity needs no further try, at least not in its turn.
     mutating func settle(_ entry: UInt64) {
         queue.removeAll { $0 <= entry }
         record.sent = max(record.sent, entry)
@@ -114,8 +114,8 @@ struct HostProgress: Sendable {
         record.nextTry = isBehind ? max(1, now) : 0
     }
 
-    /// The server must be tried again later, with the same act.
-    /// - pause: as the server wants; 0 if it did not say.
+    /// The instance must be tried again later, with the same activity.
+    /// - pause: the pause that the instance asked for; 0 if it named none.
     mutating func fail(_ entry: UInt64, pause: UInt64, at now: UInt64) {
         record.failures = min(record.failures + 1, 1_000)
         if record.silentSince == 0 { record.silentSince = max(1, now) }
@@ -128,7 +128,8 @@ struct HostProgress: Sendable {
         attempt?.isInFlight = false
     }
 
-    /// The server has sent something, so it is tried again at once. If it sends much but never answers, that happens once a minute.
+    /// The instance has sent us something, so it is retried at once. If it sends a lot but never responds, that happens
+    /// once a minute.
     mutating func hear() {
         guard isSilent else { return }
         (record.failures, record.silentSince) = (0, 0)
@@ -142,14 +143,15 @@ struct HostProgress: Sendable {
         for _ in 1..<max(1, min(failures, 10)) { pause *= 3 }
         pause = min(pause, FederationLimits.longestPause)
         if silence >= FederationLimits.silenceMilliseconds { pause = FederationLimits.day }
-        // Up to 20 % more or less, so that tries of many servers do not come together. Swift's hashes differ in each process.
+        // Up to 20 % more or less, so that tries of many instances do not come together. Swift's hashes differ in each
+        // process.
         let hash = host.utf8.reduce(UInt64(failures)) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
         return pause / 1_000 * (800 + (hash >> 20) % 401)
     }
 
     // MARK: - Records
 
-    /// The record that the server needs if all others have everything up to a position.
+    /// The record that the instance needs if all others have everything up to a position.
     func neededRecord(_ position: UInt64) -> HostRecord? { isBehind || record.sent > position ? record : nil }
 
     /// Whether nothing is left to remember.

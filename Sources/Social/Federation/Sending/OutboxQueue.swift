@@ -1,6 +1,6 @@
 import TupleSpace
 
-/// All acts that exist and may be sent, in the order of their ids.
+/// All outbox entries that may be delivered, in the order of their ids.
 struct OutboxQueue: Sendable {
     private static let hour: UInt64 = 3_600_000
 
@@ -11,21 +11,21 @@ struct OutboxQueue: Sendable {
     }
 
     private var entries: [UInt64: OutboxEntry] = [:]
-    /// The ids, oldest first. Ids of removed acts are dropped later, all at once.
+    /// The ids, oldest first. Ids of removed activities are dropped later, all at once.
     private var order: [UInt64] = []
-    /// How many acts and follows each person has written in the latest hour in which they wrote any.
+    /// How many activities and follows each person has written in the latest hour in which they wrote any.
     private var written: [String: Written] = [:]
-    /// The id of the newest act that was ever added.
+    /// The id of the newest activity that was ever added.
     private(set) var newest: UInt64 = 0
 
     subscript(id: UInt64) -> OutboxEntry? { entries[id] }
 
-    /// Adds an act that is newer than all others. Others are ignored, because they are known already.
+    /// Adds an activity that is newer than all others. Others are ignored, because they are known already.
     mutating func add(_ entry: OutboxEntry) {
         guard entry.id > newest else { return }
         newest = entry.id
         if !entry.isByServer {
-            // The ids decide, so that the next sender of the cluster leaves out the same acts.
+            // The ids decide, so that the next sender of the cluster leaves out the same activities.
             let hour = TupleID(entry.id).milliseconds / Self.hour
             var count = written[entry.person].flatMap { $0.hour == hour ? $0 : nil } ?? Written(hour: hour)
             let isFollow = entry.action == .follow
@@ -45,7 +45,7 @@ struct OutboxQueue: Sendable {
         order.removeAll { entries[$0] == nil }
     }
 
-    /// The oldest act in a range of ids for which a condition holds.
+    /// The oldest activity in a range of ids for which a condition holds.
     func first(after id: UInt64, upTo last: UInt64 = .max, where isWanted: (OutboxEntry) -> Bool) -> OutboxEntry? {
         var (low, high) = (0, order.count)
         while low < high {

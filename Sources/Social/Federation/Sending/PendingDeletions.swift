@@ -1,10 +1,10 @@
 import TupleSpace
 
-/// Deletions that nobody elsewhere learns of yet, because people may undo them.
+/// Deletions that other instances do not learn of yet, because users may undo them.
 struct PendingDeletions: Sendable {
-    /// When each deletion is sent, by the ids of the acts with `deleting`.
+    /// When each deletion is sent, by the ids of the activities with `deleting`.
     private var times: [UInt64: UInt64] = [:]
-    /// The acts by the ids of their posts.
+    /// The activities by the ids of their posts.
     private var entries: [UInt64: UInt64] = [:]
 
     mutating func add(_ entry: OutboxEntry) {
@@ -27,7 +27,7 @@ struct PendingDeletions: Sendable {
     /// When it is certain whether a post is deleted; nil if that is certain already.
     func time(of post: UInt64) -> UInt64? { entries[post].flatMap { times[$0] } }
 
-    /// The acts whose time has come, oldest first.
+    /// The activities whose time has come, oldest first.
     func due(at now: UInt64) -> [UInt64] { times.filter { $0.value <= now }.keys.sorted() }
 
     var nextTime: UInt64? { times.values.min() }

@@ -32,10 +32,11 @@ package struct RequestSignature: Hashable, Sendable {
 
     private static let target = "(request-target)"
     private static let created = "(created)"
-    /// More headers than any server signs. Without a limit, a short field could name a long header again and again.
+    /// More headers than any instance signs. Without a limit, a short field could name a long header again and again.
     private static let maximumHeaders = 32
 
-    /// Returns nil for a field that cannot be read. Answer 401 then, so that other servers try their next format.
+    /// Returns nil for a field that cannot be read. Respond with 401 then, so that other instances try their next
+    /// format.
     package init?(_ field: String) {
         guard let parameters = Self.parameters(of: Array(field.utf8)), let keyID = parameters["keyId"], !keyID.isEmpty,
             let signature = parameters["signature"].flatMap({ Data(base64Encoded: $0) }), !signature.isEmpty
@@ -80,8 +81,8 @@ package struct RequestSignature: Hashable, Sendable {
 
     // MARK: - Checking
 
-    /// Why the signature proves nothing, even if the key fits: a header that must be signed is missing, the digest is wrong, or the request is too old.
-    /// Check this before you fetch a key.
+    /// The reason why the signature proves nothing, even if the key fits: a header that must be signed is missing, the
+    /// digest is wrong, or the request is too old. Check this before you fetch a key.
     /// - Parameters:
     ///   - date: the header `Date` in seconds since 1970; nil if it is missing or cannot be read.
     ///   - now: seconds since 1970.
@@ -117,7 +118,7 @@ package struct RequestSignature: Hashable, Sendable {
     ///   - key: the public key in PEM.
     ///   - host: the name by which others know this site. A proxy may have changed the header `Host`.
     package func isValid(for request: SignedRequest, by key: String, host: String) -> Bool {
-        // Some servers sign the path without the query.
+        // Some instances sign the path without the query.
         let path = String(request.target.prefix { $0 != "?" })
         let targets = path == request.target ? [path] : [request.target, path]
         // A request for another site is not valid here. Only the spelling of the name may differ.

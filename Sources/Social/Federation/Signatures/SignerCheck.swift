@@ -1,20 +1,24 @@
 import TupleJSON
 
-/// Finds out who signed a request for a document, for sites that show their documents only to servers that they do not block (authorized fetch).
+/// Finds out who signed a request for a document, for sites that show their documents only to instances that they do
+/// not block (authorized fetch).
 ///
 ///     var check = SignerCheck(request, at: site, date: date, now: now)
 ///     var step = check.begin(known)
 ///     while case .fetch(let fetch) = step { step = check.resume(await client.get(fetch, at: site), known) }
 ///
-/// `A/actor`, WebFinger and NodeInfo must stay free for everybody: otherwise, two servers that check all signatures would wait for each other's key.
+/// `A/actor`, WebFinger and NodeInfo must stay free for everybody: otherwise, two instances that check all signatures
+/// would wait for each other's key.
 package struct SignerCheck: Sendable {
     package enum Step: Sendable {
         /// Fetch this, and call `resume`. There are at most two of these.
         case fetch(Fetch)
-        /// The request is signed by this person or site. The name is empty if nobody here knows the signer: never store such a person. Remember the signer
-        /// for some time, and pass it to `init` with the next request that has the same key id.
+        /// The request is signed by this actor. The name is empty if this instance does not know the signer: never
+        /// store such an actor. Remember the signer for some time, and pass it to `init` with the next request that has
+        /// the same key id.
         case signed(by: RemotePerson)
-        /// Answer with this status: 401 if there is no valid signature, 403 if an admin blocks the signer, 503 if the signer's server does not answer.
+        /// Respond with this status: 401 if there is no valid signature, 403 if an admin blocks the signer, 503 if the
+        /// signer's instance is unreachable.
         case answer(Int)
     }
 
@@ -68,7 +72,7 @@ package struct SignerCheck: Sendable {
 
     private mutating func go(on step: ActorResolver.Step, _ search: ActorResolver, _ known: some KnownState) -> Step {
         self.search = nil
-        // The key is enough, so nobody need ask for the name.
+        // The key is enough, so the name need not be resolved.
         if var signer = search.candidate {
             signer.name = known.person(id: signer.id)?.name ?? ""
             guard !known.refuses(signer) else { return .answer(403) }

@@ -5,9 +5,9 @@ import Sodium
 import CryptoExtras
 #endif
 
-/// The cluster's RSA key, with which it signs requests to other servers. Builds without TLS have none.
+/// The cluster's RSA key, with which it signs requests to other instances. Builds without TLS have none.
 package struct SigningKey: Sendable {
-    /// The public key in PEM, as other servers read it in the documents of people here.
+    /// The public key in PEM, as other instances read it in the actor documents of local users.
     package let publicKey: String
 
     #if TLS
@@ -36,7 +36,7 @@ package struct SigningKey: Sendable {
         #endif
     }
 
-    /// - publicKey: the key of another server in PEM.
+    /// - publicKey: the key of another instance in PEM.
     package static func isValid(_ signature: [UInt8], of text: String, by publicKey: String) -> Bool {
         #if TLS
         guard let bytes = bytes(of: publicKey), let key = try? _RSA.Signing.PublicKey(derRepresentation: bytes) else {
@@ -50,7 +50,8 @@ package struct SigningKey: Sendable {
     }
 
     #if TLS
-    /// The bytes of a key in PEM. `PublicKey` itself refuses PEM whose lines have another length than 64, and some servers write such lines.
+    /// The bytes of a key in PEM. `PublicKey` itself refuses PEM whose lines have another length than 64, and some
+    /// instances write such lines.
     private static func bytes(of pem: String) -> Data? {
         let parts = pem.split(separator: "-----")
         guard let begin = parts.firstIndex(where: { $0.hasPrefix("BEGIN ") }), begin + 1 < parts.count else {

@@ -4,15 +4,16 @@ import TupleSpace
 ///
 /// Remote follows, likes, boosts and blocks are in the same spaces as local ones. So are remote posts, which are limited posts.
 package enum FederationSpaces {
-    /// Activities that other servers must learn of: see `OutboxEntry`.
+    /// Activities that other instances must learn of: see `OutboxEntry`.
     package static let out = "federation out"
-    /// What other servers have received so far: see `HostRecord` and `LateRecord`. Also the claim of the server that sends: `("sender", state, number)`.
+    /// The delivery progress of other instances: see `HostRecord` and `LateRecord`. The space also holds the claim of
+    /// the server that delivers: `("sender", state, number)`.
     package static let hosts = "federation hosts"
-    /// People on other servers: see `RemotePerson` and `RemoteFollow`.
+    /// Remote actors: see `RemotePerson` and `RemoteFollow`.
     package static let people = "federation people"
     /// Digests of activities that were applied: see `SeenActivity`.
     package static let marks = "federation marks"
-    /// Rules for other servers: see `HostRule`.
+    /// Rules for other instances: see `HostRule`.
     package static let rules = "federation rules"
 
     package static let all = [out, hosts, people, marks, rules]

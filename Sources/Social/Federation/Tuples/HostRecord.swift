@@ -1,21 +1,23 @@
 import TupleSpace
 
-/// How much another server has received: `("host", host, sent, failures, next try, silent since)` in `FederationSpaces.hosts`.
+/// The delivery progress of one instance: `("host", host, sent, failures, next try, silent
+/// since)` in `FederationSpaces.hosts`.
 ///
-/// Most servers have everything, and need no record. One record without a host says up to which act that is so.
+/// Most instances have everything, and need no record. One record without a host says up to which activity that is so.
 package struct HostRecord: Hashable, Sendable {
-    /// The host in the record of all servers that have no other one, or that wait for nothing (`nextTry` is 0).
+    /// The host in the shared record of all instances that have no record of their own, or that wait for nothing
+    /// (`nextTry` is 0).
     package static let others = ""
 
-    /// The host in the ids of the server's people.
+    /// The host in the ids of the instance's actors.
     package var host: String
-    /// The id of the last act that is settled. Acts for one server are sent in the order of their ids.
+    /// The id of the last activity that is settled. Activities for one instance are sent in the order of their ids.
     package var sent: UInt64 = 0
-    /// The number of tries since the server answered last.
+    /// The number of attempts since the instance last responded.
     package var failures = 0
-    /// Milliseconds since 1970; 0 if no act after `sent` waits for the server.
+    /// Milliseconds since 1970; 0 if no activity after `sent` waits for the instance.
     package var nextTry: UInt64 = 0
-    /// Milliseconds since 1970; 0 if the server answers.
+    /// Milliseconds since 1970; 0 if the instance is reachable.
     package var silentSince: UInt64 = 0
 
     package init(host: String) { self.host = host }
@@ -40,8 +42,8 @@ package struct HostRecord: Hashable, Sendable {
     }
 }
 
-/// An act that one server refused for now, and that is retried separately: `("late", host, entry, failures, next try)` in `FederationSpaces.hosts`.
-/// Later acts about the same post wait for it, and all others do not.
+/// An activity that one instance refused for now, and that is retried separately: `("late", host, entry, failures, next
+/// try)` in `FederationSpaces.hosts`. Later activities about the same post wait for it, and all others do not.
 package struct LateRecord: Hashable, Sendable {
     package var host: String
     package var entry: UInt64
@@ -72,12 +74,12 @@ package struct LateRecord: Hashable, Sendable {
     }
 }
 
-/// The end of the sender's last work: `("settled", entry, next try)` in `FederationSpaces.hosts`. While no act is newer and the time has not come, no
-/// server needs to claim the work, and an idle cluster writes nothing.
+/// The end of the sender's last work: `("settled", entry, next try)` in `FederationSpaces.hosts`. While no activity is
+/// newer and the time has not come, no server needs to claim the work, and an idle cluster writes nothing.
 package struct SettledRecord: Hashable, Sendable {
-    /// The id of the newest act that the sender knew.
+    /// The id of the newest activity that the sender knew.
     package var entry: UInt64
-    /// When a silent server or a deletion is due, in milliseconds since 1970; 0 if nothing is.
+    /// When an unreachable instance or a deletion is due, in milliseconds since 1970; 0 if nothing is.
     package var nextTry: UInt64
 
     package init(entry: UInt64, nextTry: UInt64) { (self.entry, self.nextTry) = (entry, nextTry) }
@@ -95,7 +97,8 @@ package struct SettledRecord: Hashable, Sendable {
     package static let template = Template([.literal(.string("settled")), .any, .any])
 }
 
-/// Says that a silent server has sent us something: `("heard", host)` in `FederationSpaces.hosts`. The sender may be another server of the cluster.
+/// Says that an unreachable instance has sent us something: `("heard", host)` in `FederationSpaces.hosts`. The
+/// deliveries may be made by another server of the cluster.
 package struct HeardRecord: Hashable, Sendable {
     package var host: String
 
@@ -111,10 +114,12 @@ package struct HeardRecord: Hashable, Sendable {
     package static let template = Template([.literal(.string("heard")), .any])
 }
 
-/// What this site refused from another server or did not send to it: `("refused", host, reason, count, latest)` in `FederationSpaces.hosts`, for a week.
+/// A count of the activities that this instance refused from another one or did not send to it:
+/// `("refused", host, reason, count, latest)` in `FederationSpaces.hosts`, for a week.
 package struct RefusalRecord: Hashable, Sendable {
     package var host: String
-    /// Such as `signature`. `FederationAdmin.sentence(for:)` has the words for people.
+    /// The raw value of a `RefusalReason`, such as `signature`. `FederationAdmin.sentence(for:)` has the words for
+    /// people.
     package var reason: String
     package var count: Int
     /// Milliseconds since 1970.
@@ -135,7 +140,7 @@ package struct RefusalRecord: Hashable, Sendable {
         [.string("refused"), .string(host), .string(reason), .id(UInt64(count)), .id(latest)]
     }
 
-    /// - host, reason: nil for any.
+    /// Matches any host or any reason if that argument is nil.
     package static func template(host: String? = nil, reason: String? = nil) -> Template {
         Template(
             [.literal(.string("refused"))] + [host, reason].map { $0.map { .literal(.string($0)) } ?? .any } + [
@@ -144,26 +149,28 @@ package struct RefusalRecord: Hashable, Sendable {
     }
 }
 
-/// A rule of the admins for another server and its subdomains, or for one person there: `(host, rule, comment)` in `FederationSpaces.rules`.
+/// An admin's rule for another instance and its subdomains, or for one remote actor: `(host, rule, comment)` in
+/// `FederationSpaces.rules`.
 package struct HostRule: Hashable, Sendable {
     package enum Kind: String, Sendable, CaseIterable {
         /// Nothing passes in either direction.
         case block
-        /// Only followers see the posts of the people there, and only people whom somebody follows can notify them. Mastodon calls this `silence`.
+        /// Only followers see the posts of that instance's actors, and these actors can notify only the users who
+        /// follow them. Mastodon calls this `silence`.
         case limit
-        /// The host is on the list of those that may federate with this site, if only these may.
+        /// The host is on the allowlist, which applies if this instance federates only with listed hosts.
         case allow
         /// The rule only has `refusesPictures` or `refusesReports`. Mastodon calls this `noop`.
         case accept
     }
 
-    /// Such as `b.example`, or the full name `bea@b.example`.
+    /// A host such as `b.example`, or a full name such as `bea@b.example`.
     package var host: String
     package var kind: Kind
     package var comment: String
-    /// Whether pictures of the people there are not shown.
+    /// Whether pictures from that instance are hidden.
     package var refusesPictures = false
-    /// Whether reports from there are ignored.
+    /// Whether reports from that instance are ignored.
     package var refusesReports = false
 
     package init(_ kind: Kind, _ host: String, comment: String = "") {

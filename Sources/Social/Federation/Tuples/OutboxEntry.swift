@@ -1,9 +1,10 @@
 import TupleSpace
 
-/// Something that a person here did, and that other servers must learn of: `(writer, action, object, post, map)` in `FederationSpaces.out`.
+/// An action of a local user that other instances must learn of: `(writer, action, object, post, map)` in
+/// `FederationSpaces.out`.
 ///
-/// The tuple is written in the same transaction as the action. It says only what happened. The document for other servers is made of the current
-/// data when it is sent.
+/// The tuple is written in the same transaction as the action. It says only what happened. The activity is built from
+/// the current data when it is delivered.
 package struct OutboxEntry: Hashable, Sendable, Identifiable {
     package enum Action: String, Sendable, CaseIterable {
         // The object is the post.
@@ -25,10 +26,12 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
         case deleteAccount = "delete account"
         /// The person has moved to another account. The object is the tuple that says so.
         case move
-        /// Somebody here reported people or posts elsewhere. The object is the report. Its `person` stays secret: the site's own actor sends it.
+        /// A local user reported remote actors or posts. The object is the report. Its `person` stays secret: the
+        /// instance actor sends it.
         case report
 
-        /// Whether only servers may write such acts. They check them first: nobody can undo a deletion elsewhere.
+        /// Whether only servers, and not users, may write such entries. Servers check them first, because a deletion
+        /// cannot be undone on other instances.
         package var isForServers: Bool {
             switch self {
             case .deleting, .delete, .accept, .reject, .profile, .deleteAccount, .move, .report: true
@@ -39,7 +42,7 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
 
     /// The id of the tuple. Ids ascend in the order of the log.
     package var id: UInt64
-    /// The user name of the person here.
+    /// The user name of the local user.
     package var person: String
     /// Whether the transaction ran with the rights of a server. Users can write only tuples that begin with their own name, and only
     /// `FederationLimits.entriesPerHour` of these are sent.
@@ -49,7 +52,7 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     package var object: UInt64
     /// The post that is liked or boosted; 0 for other actions.
     package var post: UInt64 = 0
-    /// The people elsewhere to whom alone the activity goes, by their full names. If it is empty, `Recipients` decides.
+    /// The full names of the only remote actors who get the activity. If it is empty, `Recipients` decides.
     package var to: [String] = []
     /// Whether a deletion goes to the person's followers, in addition to the people in `to`.
     package var isForFollowers = false
@@ -57,17 +60,17 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     package var uri: String?
 
     /// - Parameters:
-    ///   - id: the id of the tuple; 0 for an act that is not written yet.
+    ///   - id: the id of the tuple; 0 for an entry that is not written yet.
     ///   - object: 0 if only the transaction knows it: see `step(object:)`.
     package init(_ action: Action, by person: String, isByServer: Bool = false, id: UInt64 = 0, object: UInt64 = 0) {
         (self.action, self.person, self.isByServer) = (action, person, isByServer)
         (self.id, self.object) = (id, object)
     }
 
-    /// Whether this is about one follow: the follow itself, its end, or the answer to it.
+    /// Whether this is about one follow: the follow itself, its end, or the response to it.
     var isAboutFollow: Bool { [.follow, .undoFollow, .accept, .reject].contains(action) && !to.isEmpty }
 
-    /// Returns nil also for an act that its writer may not write.
+    /// Returns nil also for an entry that its writer may not write.
     package init?(_ stored: StoredTuple) {
         let fields = stored.tuple.fields
         guard fields.count == 5, let writer = fields[0].text, let action = fields[1].text.flatMap(Action.init),
@@ -84,7 +87,7 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
         uri = entries["uri"]?.text
     }
 
-    /// Finds all acts.
+    /// Finds all entries.
     package static let template = Template(Array(repeating: .any, count: 5))
 
     package var fields: [Value] {
@@ -97,7 +100,7 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
         ]
     }
 
-    /// Writes the act.
+    /// Writes the entry.
     /// - object: the id of a post or tuple that an earlier step of the same transaction writes, finds or takes. If nil, `self.object` counts.
     package func step(object: Transaction.Field? = nil) -> Transaction.Step {
         var written = fields.map { Transaction.Field.value($0) }
@@ -107,10 +110,11 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     }
 }
 
-/// Decides which servers learn of an act. Its answers follow from the current followers, so nothing is stored for a server that does not answer.
+/// Decides which instances receive an activity. The result follows from the current followers, so nothing is stored for
+/// an unreachable instance.
 package protocol Recipients {
-    /// The servers that must receive the act, by the hosts in the ids of their people.
+    /// The instances that must receive the activity, by the hosts in the ids of their people.
     func hosts(for entry: OutboxEntry) -> Set<String>
-    /// Whether one server must receive the act. This is cheaper than `hosts(for:)`.
+    /// Whether one instance must receive the activity. This is cheaper than `hosts(for:)`.
     func isRecipient(_ host: String, of entry: OutboxEntry) -> Bool
 }

@@ -1,7 +1,7 @@
 import Foundation
 import Sodium
 
-/// The address at which our servers show a picture from elsewhere, so that the other server does not learn who sees it:
+/// The address at which our servers show a remote picture, so that its instance does not learn who sees it:
 /// `/proxy/<URL in base64url>/<signature>`. The signature keeps strangers from using our servers as a proxy.
 package enum ProxiedPicture {
     /// - secret: the cluster's secret.

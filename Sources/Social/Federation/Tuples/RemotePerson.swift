@@ -1,6 +1,6 @@
 import TupleSpace
 
-/// A person on another server: `(actor id, full name, map)` in `FederationSpaces.people`.
+/// A remote actor: `(actor id, full name, map)` in `FederationSpaces.people`.
 package struct RemotePerson: Hashable, Sendable {
     /// A row of the profile, such as a link to the person's site.
     package struct Property: Hashable, Sendable {
@@ -15,7 +15,7 @@ package struct RemotePerson: Hashable, Sendable {
     /// The full name, such as `bea@b.example`. Its host may differ from the one in `id`.
     package var name: String
     package var inbox: String
-    /// The inbox that all people on that server share; nil if there is none.
+    /// The inbox that all actors of that instance share; nil if there is none.
     package var sharedInbox: String?
     package var keyID = ""
     /// The public key in PEM.
@@ -26,13 +26,13 @@ package struct RemotePerson: Hashable, Sendable {
     /// The description as plain text.
     package var note = ""
     package var properties: [Property] = []
-    /// The address of the picture, or nil if there is none. People see it through our servers: see `ProxiedPicture`.
+    /// The address of the avatar, or nil if there is none. Users see it through our servers: see `ProxiedPicture`.
     package var avatar: String?
     package var header: String?
     package var isBot = false
     /// Whether this is a group. It boosts what its members write to it.
     package var isGroup = false
-    /// When the account was made, in milliseconds since 1970; nil if the person's server does not say.
+    /// When the account was made, in milliseconds since 1970; nil if the person's instance does not say.
     package var created: UInt64?
     /// Whether searches may find the person's posts.
     package var isIndexable = false
@@ -107,11 +107,11 @@ package struct RemotePerson: Hashable, Sendable {
     }
 }
 
-/// A follow between two sites, with the id of its `Follow`: `(follower, followed, id, "follow")` in `FederationSpaces.people`. The follow itself is a
-/// tuple like that between people here.
+/// A follow between two instances, with the id of its `Follow`: `(follower, followed, id, "follow")` in
+/// `FederationSpaces.people`. The follow itself is the same kind of tuple as between local users.
 ///
-/// If the follower is elsewhere, this is written with the follow: some servers recognize a `Reject` only by its id. If the follower is here, it is
-/// written when the other person has accepted. Until then, the follow does not count.
+/// If the follower is remote, this is written with the follow: some instances recognize a `Reject` only by its id. If
+/// the follower is local, it is written when the remote actor has accepted. Until then, the follow does not count.
 package struct RemoteFollow: Hashable, Sendable {
     package var follower: String
     package var followed: String

@@ -3,8 +3,8 @@ import TupleSpace
 
 /// Remembers activities, so that each one is applied once: `(SHA-256)` in `FederationSpaces.marks`.
 ///
-/// The digest is that of the whole body, because some servers use one id for several activities. The mark is written in the same transaction as the
-/// effects of the activity.
+/// The digest is that of the whole body, because some instances use one id for several activities. The tuple is written
+/// in the same transaction as the effects of the activity.
 package enum SeenActivity {
     /// The result of a transaction that these functions made.
     package enum Outcome: Sendable {
@@ -36,7 +36,7 @@ package enum SeenActivity {
         ])
     }
 
-    /// Writes a mark, and fails if it is there already.
+    /// Writes the digest, and fails if it is there already.
     package static func steps(for digest: [UInt8]) -> [Transaction.Step] {
         [.absent(space: FederationSpaces.marks, .init(template(digest))), write(digest)]
     }

@@ -1,7 +1,7 @@
 import TupleJSON
 import TupleSpace
 
-/// A person's user name: `ada`, or `bea@b.example` for somebody on another server.
+/// A person's user name: `ada`, or `bea@b.example` for somebody on another instance.
 ///
 /// It says how a name is written, and not whether there is such an account: any program may write tuples with any name.
 package struct AccountName: Hashable, Sendable {
@@ -9,7 +9,7 @@ package struct AccountName: Hashable, Sendable {
 
     package init(_ text: some StringProtocol) { self.text = String(text) }
 
-    /// The server of somebody who has their account elsewhere, such as `b.example`; nil for people here.
+    /// The instance of a remote user, such as `b.example`; nil for local users.
     package var host: Substring? {
         let at = UInt8(ascii: "@")
         guard let sign = text.utf8.drop(while: { $0 == at }).lastIndex(of: at) else { return nil }

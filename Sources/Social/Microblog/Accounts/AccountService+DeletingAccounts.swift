@@ -128,8 +128,8 @@ extension AccountService {
                 federating: .nothing))
     }
 
-    /// This may run repeatedly, and at several servers at once. Other people's answers and mentions stay, and so do reported posts until a moderator
-    /// has resolved the report.
+    /// This may run repeatedly, and at several servers at once. Other people's replies and mentions stay, and so do
+    /// reported posts until a moderator has resolved the report.
     private func forget(_ name: AccountName) async throws {
         try await sessions.endSessions(of: name)
         let own = TemplateField.literal(.name(name))

@@ -30,7 +30,8 @@ extension AccountService {
         let (others, gone) = index.read { state in
             let others = (state.personal[user.name]?.pins ?? [:]).keys.filter { $0 != id.rawValue }
             let gone = others.filter { state.author(ofPost: $0) != user.name }
-            // A post that was deleted a moment ago may be restored with its pin. So keep that pin while there is room.
+            // A post that was deleted a moment ago may be restored with its pin. So keep that pin while the user is
+            // below the limit.
             return (others.count - gone.count, others.count < BlogLimits.pins ? [] : gone.sorted())
         }
         guard others < BlogLimits.pins else {
@@ -38,7 +39,8 @@ extension AccountService {
                 .tooMany,
                 "Validation failed: You have already pinned the maximum number of posts, which is \(BlogLimits.pins)")
         }
-        // Earlier servers and other programs delete posts without their pins. Remove those pins to make room.
+        // Earlier servers and other programs delete posts without their pins. Remove those pins to stay within the
+        // limit.
         try await database.commit(
             as: user,
             groups: gone.map { post in

@@ -42,7 +42,8 @@ extension AccountService {
     private static let entranceTries = 20
     private static let repeatMilliseconds: UInt64 = 300_000
 
-    /// Whether this name was taken within the last minutes, perhaps by the same person: a form is sent again if a server dies before it answers.
+    /// Whether this name was taken within the last minutes, perhaps by the same person: a form is sent again if a
+    /// server dies before it responds.
     package func hasJustSignedUp(_ name: AccountName) async throws -> Bool {
         let name = name.plain
         guard let account = try await database.currentAccount(name), account.name == name else { return false }

@@ -1,6 +1,6 @@
 import TupleSpace
 
-/// What the home page asks new users to do: choose a profile picture, and follow people and topics.
+/// The steps that the home page suggests to new users: choose an avatar, and follow people and topics.
 package enum NewcomerStep: String, Sendable {
     case picture, follows
 }
@@ -21,12 +21,12 @@ package struct Preferences: Equatable, Sendable {
     package var isIndexable = true
     /// Whether nobody else sees whom the user follows, and who follows the user.
     package var hidesFollows = false
-    /// Whether the user approves each new follower. Then posts for followers also go to other servers. This is a record of its own, because its id
-    /// tells from when on follows must wait.
+    /// Whether the user approves each new follower. Then posts for followers also go to other instances. This is a
+    /// record of its own, because its id tells from when on follows must wait.
     package var approvesFollowers = false
-    /// What the home page no longer asks this user to do.
+    /// The steps that the home page no longer suggests to this user.
     package var skippedSteps: Set<NewcomerStep> = []
-    // What apps show on the user's profile: pictures, also those in answers, and what the user recommends.
+    // Whether apps show the user's pictures, also those in replies, and the user's recommendations on the profile.
     package var showsMedia = true
     package var showsMediaInReplies = true
     package var showsFeatured = true

@@ -21,7 +21,7 @@ package final class BackupService: BlogService {
         /// Results of this server's last backup: why earlier ones cannot be read, by their names.
         var damaged: [String: String] = [:]
         var restore = RestoreState.none
-        /// As this server last read it.
+        /// The last backup, as this server last read it.
         var lastBackup: Backup?
         /// When to try again after a failure, and when to warn again, in milliseconds since 1970.
         var (retriesAt, warnsAt): (UInt64, UInt64) = (0, 0)

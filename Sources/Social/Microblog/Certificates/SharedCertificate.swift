@@ -50,7 +50,7 @@ package struct SharedCertificate: Equatable, Sendable {
     /// Whether the copies are of use. After a restore or a removal, none of the present members has sealed them.
     package func isSealed(byOneOf members: [[UInt8]]) -> Bool { members.contains(sealer) }
 
-    /// Whether a former member, or whoever has a member's former key, can read the private key.
+    /// Whether a former member, or anybody with a member's former key, can read the private key.
     package func isExposed(beyond members: [[UInt8]]) -> Bool {
         wasExposed || copies.contains { !members.contains($0.reader) }
     }

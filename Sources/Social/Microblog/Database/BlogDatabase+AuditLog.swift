@@ -17,7 +17,7 @@ package struct AuditRecord: Sendable, Identifiable {
 
     fileprivate var isAboutReport: Bool { ["resolve", "reopen"].contains(what) }
 
-    /// Other entries are about a topic, a server or a kind of sign-in, and a user may have the same name.
+    /// Other entries are about a topic, an instance or a kind of sign-in, and a user may have the same name.
     fileprivate var isAboutSomebody: Bool {
         let others = ["sign-in", "sign-up rule", "invite", "take invitation back", "describe the site", "topic"]
         return !others.contains(what) && !what.hasPrefix("cluster-") && !what.hasPrefix("backup")

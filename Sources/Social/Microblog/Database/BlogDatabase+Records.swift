@@ -11,7 +11,8 @@ protocol ChangeableRecord: Sendable {
     func check(by name: AccountName, in index: BlogIndex) throws(BlogError)
 }
 
-/// Records that users keep in tuples of their own (`PersonalRecord`): how they add, change and delete them. Nobody on another server learns of them.
+/// Records that users keep in tuples of their own (`PersonalRecord`): how they add, change and delete them. Nobody on
+/// another instance learns of them.
 extension BlogDatabase {
     /// - Returns: the record's id.
     func add(_ record: PersonalRecord, as user: SignedInUser) async throws -> TupleID {
@@ -46,7 +47,7 @@ extension BlogDatabase {
         try await commit(BlogTransaction(as: user, [taken] + [record?.written].compactMap { $0 }))
     }
 
-    /// Runs all groups of steps, with as many groups in one transaction as it has room for.
+    /// Runs all groups of steps, with as many groups in one transaction as fit.
     func commit(as user: SignedInUser, groups steps: [[Transaction.Step]]) async throws {
         var rest = steps[...]
         while let first = rest.first {

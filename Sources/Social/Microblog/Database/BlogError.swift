@@ -17,7 +17,7 @@ package struct BlogError: Error, Equatable, Sendable, CustomStringConvertible {
         case noRoom
         /// The server is still preparing something that the request needs.
         case notReady
-        /// A service outside the cluster does not work. People can only wait until an operator mends it.
+        /// A service outside the cluster does not work. People can only wait until an operator fixes it.
         case outOfOrder
     }
 

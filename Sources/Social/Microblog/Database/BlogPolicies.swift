@@ -38,7 +38,7 @@ enum BlogPolicies {
 
     private static let posts = posts(of: topic)
 
-    /// Admins' tokens and operators may write posts in other users' names, to import them from elsewhere.
+    /// Admins' tokens and operators may write posts in other users' names, to import them from another service.
     private static func posts(of topic: Condition.Part) -> Policy {
         Policy(
             write: Rule([

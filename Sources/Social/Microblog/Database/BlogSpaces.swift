@@ -6,8 +6,9 @@ package enum BlogSpaces {
     package static let posts = "blog"
     /// Posts that not every client may receive, such as those with a content warning: see `LimitedPost`.
     package static let limited = "limited"
-    /// Likes, boosts, follows and other acts that concern other users: see `Fact`. Everybody who may see a post also learns of these acts. But only
-    /// their owner can read the tuples, because they may hold text from private topics.
+    /// Likes, boosts, follows and other actions that concern other users: see `Fact`. Everybody who may see a post also
+    /// learns of these actions. But only their owner can read the tuples, because they may hold text from private
+    /// topics.
     package static let relations = "relations"
     /// Data that only its owner sees: bookmarks, mutes, blocks, followed topics. See `Fact`.
     package static let own = "own"

@@ -115,8 +115,8 @@ package struct Claim: Sendable {
     /// - Parameters:
     ///   - servers: the number of servers that look before this one.
     ///   - turn: the time between the looks of two servers, and between two looks of one server. It grows while this server's attempts fail.
-    ///   - patience: how long to go on after another server last had the claim. It must be shorter than the time for which finished work is
-    ///     remembered. Otherwise the work could be done twice.
+    ///   - timeout: how long to go on after another server last had the claim. It must be shorter than the time for
+    ///     which finished work is remembered. Otherwise the work could be done twice.
     ///   - failed: called if this server cannot find out the state; nil to log the error. It tries again at its next turn.
     ///   - work: has to take the claim itself. It returns false if a server may still have to do the work.
     package func whenFree<Time: Clock>(

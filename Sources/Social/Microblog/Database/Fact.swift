@@ -12,7 +12,7 @@ package enum Fact: Equatable, Sendable {
     indirect case edit(by: AccountName, post: UInt64, message: String, PostDetails)
     /// The post shows another post. See `Quote`.
     case quote(by: AccountName, post: UInt64, of: UInt64)
-    /// Who may quote the post. Without this fact, everybody may.
+    /// The post's quote policy. Without this fact, everybody may.
     case quotePolicy(by: AccountName, post: UInt64, QuotePolicy)
     /// The author of the quoted post no longer lets this post show it.
     case withdrawnQuote(by: AccountName, post: UInt64, of: UInt64)

@@ -4,7 +4,7 @@ import TupleSpace
 indirect enum LocalAction: Equatable, Sendable {
     typealias Step = BlogTransaction.StepReference
 
-    /// The transaction changes public data, but remote instances need not learn of it.
+    /// The transaction changes public data, but other instances need not learn of it.
     case nothing
     /// A new post, and the step that writes it.
     case post(Post, Step)

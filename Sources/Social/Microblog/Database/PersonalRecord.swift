@@ -16,7 +16,7 @@ package struct PersonalRecord: Hashable, Sendable {
         case collection
         /// `(collection, user)`: somebody in a collection.
         case collected
-        /// `(full name, id)`: the owner's account at another server, which may move here.
+        /// `(full name, id)`: the owner's account at another instance, which may move here.
         case alias
         /// `(full name, id)`: the account to which the owner has moved.
         case successor
@@ -43,13 +43,14 @@ package struct PersonalRecord: Hashable, Sendable {
         case notificationNumbers = "notification-numbers"
         /// `(user)`: a follower whom the owner blocked within the last weeks. See `BlogIndex.State.mayReport`.
         case formerFollower = "former-follower"
-        /// `(true)`: whoever follows the owner from now on must wait until the owner accepts.
+        /// `(true)`: each new follower must wait until the owner accepts.
         case approvesFollowers = "approves-followers"
         /// `(user)`: the owner accepts the follow that this user had written before.
         case approvedFollower = "approved-follower"
-        /// `(id)`: the owner no longer approves followers. The servers still have to accept those elsewhere whose follows have a higher id.
+        /// `(id)`: the owner no longer approves followers. The servers still have to accept the remote followers whose
+        /// follows have a higher id.
         case acceptingFollowers = "accepting-followers"
-        /// `(host)`: the owner sees nobody from this server.
+        /// `(host)`: the owner sees nobody from this instance.
         case blockedHost = "blocked-host"
         /// `(user, map)`: see `FollowOptions`.
         case followOptions = "wishes"

@@ -1,7 +1,7 @@
 import Federation
 import TupleSpace
 
-/// A person on another server, as `Account` has them.
+/// The data of a remote actor within an `Account`.
 struct RemoteData: Equatable, Sendable {
     var person: RemotePerson
     /// The paths at which our servers show the pictures; nil if there are none.
@@ -10,20 +10,20 @@ struct RemoteData: Equatable, Sendable {
 }
 
 extension Account {
-    /// The person's data if they have their account on another server.
+    /// The actor's data if the account is remote.
     package var remote: RemotePerson? { remoteData?.person }
 
-    /// The id and the page of somebody elsewhere; nil for people here.
+    /// The id and the page of a remote user; nil for local users.
     package var remoteID: String? { remote?.id }
     package var remotePage: String? {
         remote.map { $0.url.hasPrefix("https://") ? $0.url : $0.id }
     }
 
-    /// The path at which our servers show the picture of somebody elsewhere.
+    /// The path at which our servers show a remote user's avatar.
     package var remoteAvatar: String? { remoteData?.avatar }
     package var remoteHeader: String? { remoteData?.header }
 
-    /// Shows no pictures of somebody elsewhere, because a rule refuses them.
+    /// Hides a remote user's avatar and header, because a rule refuses them.
     mutating func hideRemotePictures() {
         guard var remoteData else { return }
         (remoteData.avatar, remoteData.header) = (nil, nil)
@@ -54,12 +54,12 @@ extension Account {
         remoteData = RemoteData(person: person, avatar: path(person.avatar), header: path(person.header))
     }
 
-    /// The number of characters of a display name that are shown. Other servers allow longer ones than we do.
+    /// The number of characters of a display name that are shown. Other instances allow longer ones than we do.
     private static let longestName = 60
 }
 
 extension AttachedPicture {
-    /// A picture of a post from another server. Our servers pass it on, so that the other one does not learn who sees it.
+    /// A picture of a remote post. Our servers proxy it, so that its instance does not learn who sees it.
     /// - secret: the cluster's secret.
     func proxied(of owner: AccountName, _ secret: [UInt8]?) -> ShownPicture? {
         guard let url, let secret, owner.isRemote else { return nil }
@@ -67,9 +67,10 @@ extension AttachedPicture {
     }
 }
 
-/// Texts by people on other servers.
+/// Texts by remote users.
 enum RemoteText {
-    /// The text with names as they are written here: `@ada@blog.example` is our `@ada`, and a bare `@carl` is somebody at the author's server.
+    /// Rewrites mentions to their local form: `@ada@blog.example` is our `@ada`, and a bare `@carl` is a user of the
+    /// author's instance.
     /// - Parameters:
     ///   - here: the host of this site.
     ///   - host: the host in the author's name.
@@ -101,7 +102,8 @@ enum RemoteText {
         return kept + end
     }
 
-    /// The text without control characters, and with few signs on each letter. Hundreds of them would cover the lines above and below.
+    /// The text without control characters, and with few combining marks on each letter. Hundreds of them would cover
+    /// the lines above and below.
     private static func readable(_ text: String) -> String {
         var (plain, signs) = (String.UnicodeScalarView(), 0)
         for scalar in text.unicodeScalars {
@@ -117,10 +119,11 @@ enum RemoteText {
         return String(plain)
     }
 
-    /// The highest stack of signs on one letter. Words of all languages need fewer.
+    /// The highest stack of combining marks on one letter. Words of all languages need fewer.
     private static let mostSigns = 8
 
-    /// The name without codes such as `:cat:`, for which its own server has pictures. A name that has nothing else keeps them.
+    /// The name without codes such as `:cat:`, for which its own instance has pictures. A name that has nothing else
+    /// keeps them.
     static func withoutEmojiCodes(_ name: String) -> String {
         guard name.contains(":") else { return name }
         let words = name.split(separator: " ").filter { word in

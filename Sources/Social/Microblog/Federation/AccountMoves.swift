@@ -2,16 +2,16 @@ import Federation
 import Localization
 import TupleSpace
 
-/// What somebody needs to know while they move here or away.
+/// The information that a user needs while moving to or from this instance.
 package struct MovingState: Equatable, Sendable {
     package struct Alias: Equatable, Sendable {
-        /// Such as `ada@old.example`.
+        /// The full name, such as `ada@old.example`.
         package var name: AccountName
-        /// The followers who came from elsewhere since the alias was added.
+        /// The number of remote followers who have arrived since the alias was added.
         package var arrived: Int
     }
 
-    /// The accounts elsewhere that may move here.
+    /// The remote accounts that may move here.
     package var aliases: [Alias] = []
     /// The account to which the person has moved.
     package var successor: AccountName?
@@ -19,7 +19,7 @@ package struct MovingState: Equatable, Sendable {
     package var successorID: String?
 }
 
-/// Moving here from another server, and away.
+/// Moves accounts to and from this instance.
 extension FederationService {
     package func moving(of name: AccountName) -> MovingState {
         index.read { state in
@@ -34,12 +34,13 @@ extension FederationService {
         }
     }
 
-    /// The id of the account to which somebody here has moved. Each document of a person needs it, so this does not look at the followers.
+    /// The id of the account to which a local user has moved. Each document of a person needs it, so this does not look
+    /// at the followers.
     package func successorID(of name: AccountName) -> String? {
         index.read { $0.successorRecord(of: name)?.values.last?.text }
     }
 
-    /// Lets an account elsewhere move here. Its owner then starts the move there.
+    /// Lets a remote account move here. Its owner then starts the move there.
     /// - text: the full name or URL of the old account, as people copy it.
     package func addAlias(_ text: String, as user: SignedInUser) async throws {
         let person = try await person(at: text, for: user)
@@ -57,7 +58,7 @@ extension FederationService {
                 as: user, [.takeIfAny(space: PersonalRecord.Kind.alias.space, .init(template))], federating: .nothing))
     }
 
-    /// Asks all followers' servers to follow the new account instead. The new account must already name this one.
+    /// Asks all followers' instances to follow the new account instead. The new account must already name this one.
     package func move(to text: String, as user: SignedInUser) async throws {
         var person = try await person(at: text, for: user)
         guard let site = index.read(\.federation.site) else { throw Self.noAccount }
@@ -111,10 +112,11 @@ extension FederationService {
     // MARK: - Lists of people who are followed
 
     private static let searchesAtOnce = 16
-    /// The longest time for which an import waits for other servers. People who are missing then are found by the next import of the same file.
+    /// The longest time for which an import waits for other instances. People who are missing then are found by the
+    /// next import of the same file.
     private static let searchTime = Duration.seconds(120)
 
-    /// Finds people elsewhere whom an imported list names, and whom nobody here knows yet.
+    /// Resolves the remote actors that an imported list names and that this instance does not know yet.
     func find(people names: [AccountName]) async {
         guard setting?.state == .on, let finder = memory.finder else { return }
         let unknown = Set(names.map(\.plain)).filter { name in
@@ -130,7 +132,7 @@ extension FederationService {
         }
     }
 
-    /// The user name of somebody here who has their full name in a file from elsewhere.
+    /// The user name of a local user whom a file from another instance lists by full name.
     func localName(of name: AccountName) -> AccountName? {
         guard let host = name.host?.lowercased(), host == index.read(\.federation.site)?.host else { return nil }
         return AccountName(name.text.dropLast(host.count + 1))
@@ -138,7 +140,7 @@ extension FederationService {
 
 }
 
-// MARK: - People elsewhere who move
+// MARK: - Remote actors who move
 
 extension InboxService {
 
@@ -159,7 +161,7 @@ extension InboxService {
             try await federation.steps(toRemember: person, in: &transaction, isLinked: federation.isLinked(person.name))
         }
         try await federation.steps(toRemember: old, in: &transaction, isLinked: federation.isLinked(old.name))
-        // Whoever mutes or blocks the old account does not want to see the new one, either.
+        // A user who mutes or blocks the old account does not want to see the new one, either.
         for kind in ["mute", "block"] {
             for name in try await people(who: kind, old.name) where name != new {
                 // Hundreds may have blocked somebody. If the server dies midway, the `Move` comes again, and the rest is done then.
@@ -185,7 +187,8 @@ extension FederationMaintenance {
     /// The steps that one transaction may have. Each follow takes some of them.
     fileprivate static let stepsAtOnce = Limits.steps - 150
 
-    /// Moves the follows of people here to the new accounts of those who have moved. Each transaction moves some, and all servers may do this at once.
+    /// Moves the follows of local users to the new accounts of those who have moved. Each transaction moves some, and
+    /// all servers may do this at once.
     func moveFollows() async throws {
         let moves = index.read { state in
             state.requests.successors.keys.compactMap { old -> (old: AccountName, new: AccountName)? in
@@ -197,7 +200,7 @@ extension FederationMaintenance {
             let transaction = index.read { state in
                 var transaction = BlogTransaction(federating: .nothing)
                 for known in [state.followers[old], state.requests.waiting[old]] {
-                    // Thousands elsewhere may still follow somebody who has moved away. The first test is quick.
+                    // Thousands of remote actors may still follow a user who has moved away. The first test is quick.
                     for follower in (known ?? [:]).keys where !follower.isRemote && state.isLocal(follower) {
                         guard transaction.steps.count < Self.stepsAtOnce else { return transaction }
                         state.addSteps(toMove: follower, from: old, to: new, &transaction)
@@ -219,8 +222,8 @@ extension FederationMaintenance {
 }
 
 extension BlogDatabase {
-    /// Ends the lease of a person elsewhere whom somebody here follows. If the server dies before this, the person is written again once the lease has
-    /// ended.
+    /// Ends the lease of a remote user whom a local user follows. If the server dies before this, the person is written
+    /// again once the lease has ended.
     func keep(_ person: RemotePerson) async throws(Failure) {
         let found = try await server.read(
             RemotePerson.template(id: person.id), from: FederationSpaces.people, timeout: .none, consistency: .local)
@@ -234,7 +237,8 @@ extension BlogIndex.State {
         numbers[name].flatMap { people[Int($0)].records[.successor] }?.max { $0.key < $1.key }?.value
     }
 
-    /// Adds the steps by which somebody here mutes or blocks a new account, too. A mute for a limited time is not repeated.
+    /// Adds the steps by which a local user mutes or blocks a new account, too. A mute for a limited time is not
+    /// repeated.
     fileprivate func addSteps(
         toRepeat kind: String, by name: AccountName, of old: AccountName, for new: AccountName,
         _ transaction: inout BlogTransaction
@@ -257,7 +261,7 @@ extension BlogIndex.State {
         transaction.add(block.step(object: written.id))
     }
 
-    /// Adds the steps by which somebody here follows a new account instead of the old one.
+    /// Adds the steps by which a local user follows a new account instead of the old one.
     fileprivate func addSteps(
         toMove follower: AccountName, from old: AccountName, to new: AccountName, _ transaction: inout BlogTransaction
     ) {

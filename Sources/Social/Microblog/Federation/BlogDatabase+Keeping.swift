@@ -1,24 +1,25 @@
 import Federation
 import TupleSpace
 
-/// How long posts from elsewhere stay: two weeks, or a year if somebody here answers or marks them. What people say about a post stays a little
-/// longer, so that the post never lacks it.
+/// How long remote posts are kept: two weeks, or a year if a local user replies to, likes, boosts or bookmarks them.
+/// The facts about a post stay a little longer, so that the post never lacks them.
 extension BlogDatabase {
-    /// The answered posts above a post that stay as long as the post does.
+    /// The number of a post's ancestors that stay as long as the post does.
     private static let keptAbove = 20
     /// Thousands may like a post, and each lease costs a write.
     private static let keptFacts = 100
     /// How long renewals are repeated while the cluster is busy. A request waits for them.
     private static let busyTime = Duration.seconds(5)
 
-    /// Keeps a post from elsewhere for a year, because somebody here answered or marked it. Does nothing for other posts.
-    /// - withThread: whether to keep the posts above it, too. An answer would be hard to understand without them.
+    /// Keeps a remote post for a year, because a local user replied to, liked, boosted or bookmarked it. Does nothing
+    /// for other posts.
+    /// - withThread: whether to keep the posts above it, too. A reply would be hard to understand without them.
     func keep(_ post: TupleID, withThread: Bool = true) async {
         let posts = index.read { $0.remotePosts(at: post.rawValue, andAbove: withThread ? Self.keptAbove : 0) }
         await renew(posts, for: FederationLimits.markedPostMilliseconds - FederationLimits.day)
     }
 
-    /// Keeps a post from elsewhere, and those above it, as long as an answer or boost that is about to arrive from elsewhere.
+    /// Keeps a remote post and its ancestors as long as a remote reply or boost that is about to be stored.
     func keep(discussed post: UInt64) async {
         let posts = index.read { state in
             // One renewal a day is enough, because it lasts a day longer than a new post.
@@ -48,7 +49,7 @@ extension BlogDatabase {
         await withTaskGroup(of: Void.self) { group in
             for (id, space, lease) in tuples {
                 group.addTask { [server, log] in
-                    // Without the renewal, a post that somebody answered or bookmarked would expire after two weeks.
+                    // Without the renewal, a post that somebody replied to or bookmarked would expire after two weeks.
                     await log.attempt(to: "keep a remote post") {
                         try await BackOff.whileBusy(for: Self.busyTime) {
                             _ = try await server.renew(id, in: space, lease: .milliseconds(lease))
@@ -59,7 +60,7 @@ extension BlogDatabase {
         }
     }
 
-    /// Everything that people said about a post, and their bookmarks.
+    /// All facts about a post, such as likes and replies, and its bookmarks.
     func facts(about post: UInt64) async throws -> [(space: String, stored: StoredTuple)] {
         let id = TemplateField.literal(.id(post))
         var facts: [(space: String, stored: StoredTuple)] = []
@@ -75,13 +76,13 @@ extension BlogDatabase {
 }
 
 extension BlogIndex.State {
-    /// A post from elsewhere, and its tuple.
+    /// A remote post, and its tuple.
     struct RemotePostTuple: Sendable {
         var id: UInt64
         var tuple: UInt64
     }
 
-    /// A post and those above it, without posts by people here.
+    /// A post and its ancestors, without local posts.
     fileprivate func remotePosts(at post: UInt64, andAbove limit: Int) -> [RemotePostTuple] {
         guard !federation.posts.isEmpty else { return [] }
         return ([post] + ancestors(of: post, upTo: limit)).compactMap { id in
@@ -90,7 +91,7 @@ extension BlogIndex.State {
         }
     }
 
-    /// Whether the latest answer to the post, or the latest boost, is from today (UTC).
+    /// Whether the latest reply to the post, or the latest boost, is from today (UTC).
     fileprivate func isDiscussedToday(_ post: UInt64) -> Bool {
         var latest = marks.all(.boost, on: post).map(\.id).max() ?? 0
         marks.forEachAnswer(to: post, newestFirst: true) { answer in
@@ -100,10 +101,11 @@ extension BlogIndex.State {
         return clock.time(of: TupleID(latest)) / Self.day == clock.now / Self.day
     }
 
-    /// The answers below a post among which those by people here are sought.
+    /// The number of replies below a post that are searched for local ones.
     private static let lookedAtBelow = 200
 
-    /// Whether somebody here liked or boosted a post from elsewhere, or wrote an answer anywhere below it. Then it stays for a year.
+    /// Whether a local user liked or boosted a remote post, or wrote a reply anywhere below it. Then it stays for a
+    /// year.
     func isMarkedLocally(_ post: UInt64) -> Bool {
         let isMarked = [MarkTable.Kind.favourite, .boost].contains { kind in
             marks.all(kind, on: post).contains { !people[Int($0.person)].name.isRemote }

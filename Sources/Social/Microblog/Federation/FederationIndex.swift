@@ -1,7 +1,7 @@
 import Federation
 import TupleSpace
 
-/// What one server knows of other servers, their people and their posts. It is a part of `BlogIndex.State`.
+/// This server's index of other instances, their actors and their posts. It is a part of `BlogIndex.State`.
 ///
 /// Until federation is turned on, anybody may write to these spaces. So nothing here counts without `setting`, and the tables are bounded.
 struct FederationIndex: Sendable {
@@ -11,7 +11,7 @@ struct FederationIndex: Sendable {
         var account: Account
     }
 
-    /// How somebody elsewhere follows a person here.
+    /// A remote actor's follow of a local user.
     struct Follow: Sendable {
         /// The id of the tuple, which tells since when.
         var tuple: UInt64
@@ -29,31 +29,34 @@ struct FederationIndex: Sendable {
     private var namesByID: [String: AccountName] = [:]
     private var namesByKey: [String: AccountName] = [:]
     private var namesByAccount: [UInt64: AccountName] = [:]
-    /// By host, the people there, each with the id of the tuple. Old ids belong to servers that have known people here for long.
+    /// The remote actors of each host, with the ids of their tuples. The oldest id tells since when that instance has
+    /// been known.
     private(set) var hosts: [String: [AccountName: UInt64]] = [:]
-    /// By host, the number of people there whom a follow links to somebody here. Each incoming activity needs this.
+    /// For each host, the number of its actors who follow a local user or are followed by one. Each incoming activity
+    /// needs this.
     private var links: [String: Int] = [:]
-    /// By a person here, the followers elsewhere.
+    /// The remote followers of each local user.
     private(set) var followers: [AccountName: [AccountName: Follow]] = [:]
-    /// By a person elsewhere, the people here whom they follow.
+    /// The local users whom each remote actor follows.
     private var followed: [AccountName: Set<AccountName>] = [:]
-    /// People elsewhere whom somebody here follows, or wants to follow.
+    /// The remote actors whom a local user follows, or has asked to follow.
     private var wanted: Set<AccountName> = []
     private(set) var rules = HostRules()
     private(set) var posts = RemotePostTable()
-    /// The full names in posts by people here.
+    /// The full names that local posts mention.
     private(set) var mentions: [UInt64: [AccountName]] = [:]
     /// People whose last follow has ended. Their tuples need a lease again.
     private var unlinked: Set<AccountName> = []
-    /// People whose tuple ended although they are linked to somebody here, or wrote posts that are here. Without it, nobody knows their inboxes and
-    /// names.
+    /// Actors whose tuple expired although a follow links them to a local user, or their posts are still stored.
+    /// Without the tuple, their inboxes and names are unknown.
     private var lost: [RemotePerson] = []
-    /// The number of times that a rule or person came by which somebody who is known here may be blocked.
+    /// Counts the new rules and actors that may have made a known actor blocked.
     private(set) var blocks = 0
     /// The same at the last search that found no such person.
     private var settledBlocks = 0
 
-    /// Tidying keeps the tables within their limits. This is only for tuples that anybody wrote before there were policies.
+    /// Pruning keeps the tables within their limits. This factor bounds only the tuples that anybody could write before
+    /// there were policies.
     private static let room = 2
 
     var isOn: Bool { setting?.setting.state == .on }
@@ -77,13 +80,13 @@ struct FederationIndex: Sendable {
 
     func post(uri: String) -> UInt64? { posts.post(uri: uri) }
 
-    /// Whether a follow in either direction links somebody elsewhere to a person here.
+    /// Whether a follow in either direction links a remote actor to a local user.
     func isLinked(_ name: AccountName) -> Bool { followed[name] != nil || wanted.contains(name) }
 
-    /// Whether a follow links anybody at another server to a person here.
+    /// Whether a follow links any actor of another instance to a local user.
     func isLinked(host: String) -> Bool { links[host] != nil }
 
-    /// What people elsewhere let others do with their posts. Nobody here can put them into collections or suggestions.
+    /// The preferences of a remote actor. Local users cannot put remote actors into collections or suggestions.
     func preferences(of name: AccountName) -> Preferences {
         var preferences = Preferences()
         guard !people.isEmpty, setting != nil, let person = people[name]?.account.remote else { return preferences }
@@ -93,7 +96,7 @@ struct FederationIndex: Sendable {
 
     // MARK: - Rules
 
-    /// Whether nothing may pass between this site and a server, or a person there.
+    /// Whether nothing may pass between this instance and another one, or one of its actors.
     /// - host: a host, which may have a port, or a full name.
     func isBlocked(_ host: some StringProtocol) -> Bool {
         guard let setting = setting?.setting, setting.isOnlyForAllowed || !rules.isEmpty else { return false }
@@ -106,8 +109,8 @@ struct FederationIndex: Sendable {
 
     func isBlocked(_ person: RemotePerson) -> Bool { isBlocked(person.host) || isBlocked(person.name) }
 
-    /// Finds up to so many people whom a rule blocks, and who are still known here. This looks at all people, which takes long on a large site. So call
-    /// the function without holding the index's lock.
+    /// Returns a function that finds a given number of actors who are blocked by a rule but still stored. It looks at
+    /// all actors, which takes long on a large site. So call it without holding the index's lock.
     var blockedPeople: @Sendable (Int) -> [RemotePerson] {
         guard !rules.isEmpty, setting != nil else { return { _ in [] } }
         return { [people, rules] limit in
@@ -115,7 +118,7 @@ struct FederationIndex: Sendable {
         }
     }
 
-    /// Whether a rule may block people who are known here.
+    /// Whether a rule may block actors who are still stored.
     var canReadBlockedUsers: Bool { blocks != settledBlocks }
 
     /// Notes that a search found nobody.
@@ -161,7 +164,7 @@ struct FederationIndex: Sendable {
 
     private mutating func change(_ follow: RemoteFollow, _ id: UInt64, isPresent: Bool) {
         let (name, other) = (AccountName(follow.follower), AccountName(follow.followed))
-        // `FollowRequests` has the follows of people elsewhere.
+        // `FollowRequests` has the follows in which the followed person is remote.
         guard !other.isRemote else { return }
         if isPresent {
             guard followed.count < Self.room * FederationLimits.people || followed[name] != nil else { return }
@@ -179,7 +182,7 @@ struct FederationIndex: Sendable {
         }
     }
 
-    /// Notes whether somebody here follows a person elsewhere, or wants to.
+    /// Notes whether a local user follows a remote user, or wants to.
     mutating func want(_ name: AccountName, _ isWanted: Bool) {
         guard isWanted != wanted.contains(name) else { return }
         let wasLinked = isLinked(name)
@@ -187,7 +190,7 @@ struct FederationIndex: Sendable {
         noteLink(of: name, wasLinked)
     }
 
-    /// Notes that a follow between a person elsewhere and somebody here has begun or ended.
+    /// Notes that a follow between a remote user and a local user has begun or ended.
     private mutating func noteLink(of name: AccountName, _ wasLinked: Bool) {
         let isLinked = isLinked(name)
         if isLinked { unlinked.remove(name) } else { unlinked.insert(name) }
@@ -239,13 +242,13 @@ struct FederationIndex: Sendable {
 
     mutating func add(_ post: UInt64, _ origin: RemoteOrigin, bytes: Int) { posts.add(post, origin, bytes: bytes) }
 
-    /// Notes a full name such as `@bea@b.example` in a post by somebody here.
+    /// Notes a full name such as `@bea@b.example` in a local post.
     mutating func note(_ name: AccountName, in post: UInt64) {
         let names = mentions[post] ?? []
         if names.count < Self.mentionsPerPost, !names.contains(name) { mentions[post] = names + [name] }
     }
 
-    /// A post reaches at most this many of the people elsewhere whom it names.
+    /// A post reaches at most this many of the remote actors whom it mentions.
     private static let mentionsPerPost = 20
 
     mutating func remove(post: UInt64) {
@@ -253,7 +256,7 @@ struct FederationIndex: Sendable {
         posts.remove(post)
     }
 
-    // MARK: - Chores
+    // MARK: - Maintenance
 
     /// Notes that somebody's tuple expired before their posts.
     mutating func miss(_ person: RemotePerson) {
@@ -268,7 +271,7 @@ struct FederationIndex: Sendable {
         return (unlinked.sorted().compactMap { people[$0] }, lost)
     }
 
-    /// Keeps chores for later that could not be done.
+    /// Puts back maintenance that could not be done, for a later attempt.
     mutating func putBack(_ maintenance: (unlinked: [Known], lost: [RemotePerson])) {
         unlinked.formUnion(maintenance.unlinked.map(\.account.name).filter { !isLinked($0) })
         lost += maintenance.lost

@@ -4,33 +4,34 @@ import Synchronization
 import Timeouts
 import TupleSpace
 
-/// Contacts other servers for people here. `FederationHTTP` provides this.
+/// Contacts other instances on behalf of local users. `FederationHTTP` provides this.
 package protocol RemoteFinder: AnyObject, Sendable {
     /// Finds a person or post, and stores what it finds.
     func find(_ address: RemoteAddress) async -> RemoteFinding
-    /// Fetches a profile and the latest posts, if they are old. Returns soon, even if the server does not answer.
+    /// Fetches a profile and the latest posts, if they are old. Returns soon, even if the instance is unreachable.
     func refresh(_ person: RemotePerson) async
-    /// Fetches the posts above and below a post that are missing here. Returns soon; what comes later is shown when it is there.
+    /// Fetches the missing ancestors and replies of a post. Returns soon; posts that arrive later are shown once they
+    /// are stored.
     func completeThread(around post: TupleID) async
 }
 
 package enum RemoteFinding: Equatable, Sendable {
     case person(AccountName)
     case post(TupleID)
-    /// There is no such person or post, or the server does not show it to this site.
+    /// There is no such person or post, or the instance does not show it to this site.
     case nothing
-    /// The server did not answer.
+    /// The instance is unreachable.
     case silence
 }
 
-/// Finding people and posts on other servers. Only signed-in people can make this server contact others.
+/// Finds remote actors and posts. Only signed-in users can make this server contact other instances.
 extension FederationService {
-    /// The searches at other servers for one person, within `searchMilliseconds`.
+    /// The maximum number of remote searches by one user within `searchMilliseconds`.
     private static let searches = 30
     private static let searchMilliseconds: UInt64 = 300_000
-    /// How long people wait for another server. The search goes on, so the next one may find the result here.
+    /// How long users wait for another instance. The search continues, so the next one may find the result locally.
     private static let timeout = Duration.seconds(10)
-    /// The same for pages that can be shown without an answer.
+    /// The same for pages that can be shown without the result.
     private static let shortTimeout = Duration.seconds(2)
     /// The same profile or thread is fetched at most once in this time.
     private static let refreshMilliseconds: UInt64 = 600_000
@@ -83,7 +84,7 @@ extension FederationService {
         }
     }
 
-    /// What this server can find without a request.
+    /// The actor or post at this address, if it is already stored.
     private func known(at address: RemoteAddress) -> RemoteFinding? {
         switch address {
         case .name(let name): return person(AccountName(name)).map { .person(AccountName($0.name)) }
@@ -99,18 +100,19 @@ extension FederationService {
 
     // MARK: - Refreshing
 
-    /// Fetches the profile and the latest posts of somebody elsewhere if they are old. A page that shows the person calls this first.
+    /// Fetches the profile and the latest posts of a remote user if they are old. A page that shows the person calls
+    /// this first.
     package func refresh(_ name: AccountName, for user: SignedInUser) async {
         guard let person = person(name), !isBlocked(person) else { return }
         await ask(about: ["person \(person.id)"]) { await $0.refresh(person) }
     }
 
-    /// Fetches what is missing in the thread around a post from elsewhere.
+    /// Fetches the missing posts of the thread around a remote post.
     package func completeThread(around post: TupleID, for user: SignedInUser) async {
         let posts = index.read { state -> [UInt64] in
             let id = state.boosts[post.rawValue]?.post ?? post.rawValue
             guard state.canRead(id, user.name), state.isPresent(id) else { return [] }
-            // Further posts may be missing above the first one that is here.
+            // Further posts may be missing above the first one that is stored.
             let first = state.ancestors(of: id, upTo: BlogIndex.State.threadLimit).first ?? id
             return Set([first, id]).filter { state.federation.posts[$0] != nil }.sorted()
         }

@@ -1,7 +1,7 @@
 import Federation
 import TupleSpace
 
-/// What this server knows of remote users and posts, and of the rules for them.
+/// Provides this server's knowledge of remote users and posts, and of the rules for them.
 extension FederationService: KnownState {
     package var ownAddress: SiteAddress? { index.read { $0.federation.site } }
     package func person(id: String) -> RemotePerson? { index.read { $0.federation.person(id: id) } }
@@ -34,7 +34,7 @@ extension FederationService: KnownState {
 
     package func isLinked(_ name: String) -> Bool { index.read { $0.federation.isLinked(AccountName(name)) } }
 
-    /// The first posts may arrive before the answer to a follow, so people who have not answered count, too.
+    /// The first posts may arrive before the `Accept` of a follow, so actors who have not accepted yet count, too.
     package func isFollowed(_ name: String) -> Bool { index.read { $0.isWanted(AccountName(name)) } }
 
     package func hasAsked(_ name: String, toFollow other: String) -> Bool {
@@ -56,16 +56,16 @@ extension FederationService: KnownState {
         index.read { $0.aliases(of: AccountName(name)).map(\.account) }
     }
 
-    /// Whether a follow links anybody at another server to a person here.
+    /// Whether a follow links any actor of another instance to a local user.
     package func isLinked(host: String) -> Bool { index.read { $0.federation.isLinked(host: host) } }
 
-    /// Whether nothing may pass between this site and this person or their server.
+    /// Whether nothing may pass between this instance and the actor or their instance.
     package func isBlocked(_ person: RemotePerson) -> Bool { index.read { $0.federation.isBlocked(person) } }
 
-    /// Whether only followers see the posts of this person elsewhere. Mastodon calls such people limited.
+    /// Whether only followers see the posts of this remote user. Mastodon calls such people limited.
     package func isLimited(_ name: AccountName) -> Bool { index.read { $0.federation.isLimited(name) } }
 
-    /// Whether no picture may be fetched from a server.
+    /// Whether no picture may be fetched from an instance.
     package func refusesPictures(from host: String) -> Bool {
         index.read { $0.federation.refusesPictures(from: host) }
     }

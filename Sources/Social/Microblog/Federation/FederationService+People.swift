@@ -1,7 +1,7 @@
 import Federation
 import TupleSpace
 
-/// People on other servers.
+/// Stores and forgets remote actors.
 extension FederationService {
     /// The person with this full name, as far as this server knows.
     package func person(_ name: AccountName) -> RemotePerson? {
@@ -9,13 +9,14 @@ extension FederationService {
     }
 
     /// Stores a person, or replaces what is known of them. Their API id follows from the name.
-    /// - post: an act about a post that mentions the person, who was unknown when it was written. The same transaction sends the post to them, too:
-    ///   otherwise, they would never get it if this server died in between.
+    /// - post: the outbox entry of a post that mentions the actor, who was unknown when it was written. The same
+    ///   transaction sends the post to them, too: otherwise, they would never get it if this server died in between.
     package func remember(_ person: RemotePerson, resending post: OutboxEntry? = nil) async throws {
         for attempt in 0..<8 {
             var transaction = BlogTransaction(federating: .nothing)
             let known = try await self.steps(toRemember: person, in: &transaction, isLinked: isLinked(person.name))
-            // A replaced tuple keeps its lease, which began when the person was stored. Renew it first: after an error, callers write the act again.
+            // A replaced tuple keeps its lease, which began when the person was stored. Renew it first: after an error,
+            // callers write the outbox entry again.
             if let known, !isLinked(person.name) {
                 let lease = Timeout.milliseconds(FederationLimits.personMilliseconds)
                 _ = try await server.renew(known, in: FederationSpaces.people, lease: lease)
@@ -35,8 +36,9 @@ extension FederationService {
         }
     }
 
-    /// Adds the steps that store a person. The tuple keeps its id, which tells since when that server knows people here.
-    /// - isLinked: whether a follow links the person to somebody here. Then the tuple needs no lease.
+    /// Adds the steps that store a person. The tuple keeps its id, which tells since when the actor's instance has been
+    /// known.
+    /// - isLinked: whether a follow links the person to a local user. Then the tuple needs no lease.
     /// - Returns: the tuple that is replaced; nil if the person is new.
     @discardableResult
     func steps(
@@ -59,8 +61,8 @@ extension FederationService {
         return found.id
     }
 
-    /// Forgets the person who had a name before somebody else at that server got it. The new owner must not take over the follows and posts, and two
-    /// people with one name would keep the sender waiting.
+    /// Forgets the person who had a name before somebody else at that instance got it. The new owner must not take over
+    /// the follows and posts, and two people with one name would keep the sender waiting.
     /// - id: the id of the new owner.
     private func forgetFormerOwner(of name: String, now id: String) async throws {
         let page = Page(limit: 10)
@@ -82,7 +84,7 @@ extension FederationService {
             for (space, arities) in Fact.arities {
                 for arity in arities { try await database.takeAll(Template([.any, own] + any(arity - 2)), space) }
             }
-            // Nobody here can follow them any more, either.
+            // No local user can follow them any more, either.
             let follow = TemplateField.literal(.string("follow"))
             try await database.takeAll(Template([follow, .any, own]), BlogSpaces.relations)
             for ends in [[own, .any], [.any, own]] as [[TemplateField]] {
@@ -92,7 +94,7 @@ extension FederationService {
         }
     }
 
-    /// Runs a transaction of the server, and waits until this server's index has its effects. Nobody elsewhere has to learn of them.
+    /// Runs a transaction of the server, and waits until this server's index has its effects. They are not federated.
     func run(_ transaction: Transaction) async throws {
         let (done, position) = try await LocalAction.$current.withValue(.nothing) { try await server.run(transaction) }
         if done != nil { await index.wait(for: position) }

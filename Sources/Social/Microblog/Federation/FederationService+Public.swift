@@ -1,9 +1,9 @@
 import Federation
 import TupleSpace
 
-/// Facts about this site and other servers that apps show.
+/// Facts about this site and other instances that apps show.
 extension FederationService {
-    /// The hosts of the people elsewhere who are known here, in no order; none while federation is off.
+    /// The hosts of the known remote actors, in no order; none while federation is off.
     package var peers: [String] { index.read { $0.federation.isOn ? Array($0.federation.hosts.keys) : [] } }
 
     package var peerCount: Int { index.read { $0.federation.isOn ? $0.federation.hosts.count : 0 } }

@@ -14,13 +14,13 @@ package struct FederationService: BlogService {
     /// The setting as this server's index has it; nil if federation was never turned on.
     package var setting: FederationSetting? { index.read { $0.federation.setting?.setting } }
 
-    /// What this server may do now.
+    /// The state of federation on this server.
     package func state() async -> FederationState { await place().map(state(in:)) ?? .off }
 
-    /// What a server in this place may do now.
+    /// The state of federation for a server in this place.
     func state(in place: FederationPlace) -> FederationState {
         guard let (id, setting) = index.read({ $0.federation.setting }), let site = SiteAddress(setting.address) else {
-            // Other servers take a wrong "off" for a permanent answer.
+            // Other instances would take a wrong "off" as permanent.
             return index.isComplete ? .off : .paused(.starting)
         }
         let isCopy = setting.isCopy(in: place.cluster)
@@ -70,7 +70,7 @@ package struct FederationService: BlogService {
     static let keyTemplate = Template([.literal(.string("federation key")), .type(.bytes)])
 }
 
-/// What the service keeps in memory.
+/// The state that the service keeps in memory.
 final class FederationMemory: Sendable {
     /// The finder holds the microblog, so a strong reference would be a cycle.
     private struct WeakFinder: Sendable {
@@ -79,7 +79,7 @@ final class FederationMemory: Sendable {
 
     private let lastKey = Mutex<(sealed: [UInt8], key: SigningKey)?>(nil)
     private let currentFinder = Mutex(WeakFinder())
-    /// The searches of people here.
+    /// The searches of local users.
     let searches = Mutex(RecentRequests())
     /// The profiles and threads that were fetched. There may be too many to remember, and people must still be able to search.
     let refreshes = Mutex(RecentRequests())

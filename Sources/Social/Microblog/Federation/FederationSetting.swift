@@ -7,26 +7,29 @@ import TupleSpace
 package struct FederationSetting: Equatable, Sendable {
     package enum State: String, Sendable {
         case on
-        /// Nothing new is sent or received. Followers elsewhere are told, and can still fetch the key that proves it.
+        /// Nothing new is sent or received. Remote followers get a `Reject`, and can still fetch the key that proves
+        /// it.
         case off
     }
 
     package var state: State
-    /// Such as `https://blog.example`. It can never change, because other servers know people here by it.
+    /// The site's address, such as `https://blog.example`. It can never change, because other instances know local
+    /// users by it.
     package var address: String
     /// The cluster that is the real site. Nil until a server has added its own, after an admin turned federation on. A restored copy has another
     /// cluster, and sends nothing until an admin turns federation on there, too.
     package var cluster: String?
     /// Whether only hosts with a rule that allows them may federate with this site.
     package var isOnlyForAllowed = false
-    /// Whether other servers must sign requests for documents, so that blocked ones get none. Mastodon calls this authorized fetch. If only allowed
-    /// servers may federate, this is always so: otherwise, all others could still read everything.
+    /// Whether other instances must sign requests for documents, so that blocked ones get none. Mastodon calls this
+    /// authorized fetch. If only allowed instances may federate, this is always so: otherwise, all others could still
+    /// read everything.
     package var needsSignatures: Bool {
         get { wantsSignatures || isOnlyForAllowed }
         set { wantsSignatures = newValue }
     }
     private var wantsSignatures = false
-    /// Whether everybody may know which servers are blocked or limited.
+    /// Whether everybody may know which instances are blocked or limited.
     package var publishesRules = false
 
     private static let kind = "federation"
@@ -60,7 +63,7 @@ package struct FederationSetting: Equatable, Sendable {
     }
 }
 
-/// How other servers would reach this server.
+/// How other instances would reach this server.
 package struct FederationPlace: Equatable, Sendable {
     /// The address that the operator configured, such as `https://blog.example`; nil if there is none.
     package var address: String?
@@ -81,7 +84,7 @@ package enum FederationProblem: Equatable, Sendable {
     case notSecure(String)
     /// The servers have different public addresses, or another one than the site had when federation was turned on.
     case otherAddress(String, expected: String)
-    /// A server of an earlier version would accept posts without telling other servers.
+    /// A server of an earlier version would accept posts without federating them.
     case outdatedServer
     /// Programs already use this space.
     case spaceInUse(String)
@@ -91,35 +94,35 @@ package enum FederationProblem: Equatable, Sendable {
     case starting
 }
 
-/// What one server may do now.
+/// The state of federation on one server.
 package enum FederationState: Equatable, Sendable {
     /// Federation was never turned on, or was turned off long ago. No documents are served.
     case off
     case on(SiteAddress)
-    /// Federation was turned off within the last week. Followers elsewhere are told, and profiles are still served.
+    /// Federation was turned off within the last week. Remote followers get a `Reject`, and profiles are still served.
     case ending(SiteAddress)
-    /// Other servers must try again later.
+    /// Other instances must try again later.
     case paused(FederationProblem)
 }
 
-/// What admins see on the page and with `starling admin federation`.
+/// The overview that admins see on the page and with `starling admin federation`.
 package struct FederationOverview: Sendable {
     package var setting: FederationSetting?
-    /// The address by which other servers know this place, or would know it; empty if there is none.
+    /// The address by which other instances know this one, or would know it; empty if there is none.
     package var address = ""
     /// Everything that must be solved first. While federation is on, these keep a server from sending.
     package var problems: [FederationProblem] = []
-    /// The number of people elsewhere who follow somebody here.
+    /// The number of follows of local users by remote actors.
     package var followers = 0
-    /// The acts of the last days that some server has not received yet.
+    /// The recent activities that some instance has not received yet.
     package var waiting = 0
-    /// The acts that a server refused for now. They are retried one by one.
+    /// The activities that an instance refused for now. They are retried one by one.
     package var late = 0
-    /// The servers that do not answer, the longest silent first.
+    /// The unreachable instances, the one with the longest outage first.
     package var silent: [HostRecord] = []
-    /// What was refused within the last week, the latest first.
+    /// The refusals of the last week, the latest first.
     package var refused: [RefusalRecord] = []
-    /// The number of rules for other servers and people there.
+    /// The number of rules for other instances and remote actors.
     package var rules = 0
 
     /// Whether federation is on, but waits until an admin says that this restored copy is the real site.

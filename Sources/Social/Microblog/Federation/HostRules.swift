@@ -7,7 +7,7 @@ package struct StoredRule: Sendable, Identifiable {
     package var rule: HostRule
 }
 
-/// The rules for other servers and for single people there, in a form for quick look-ups. There may be 50,000.
+/// The rules for other instances and for single remote actors, in a form for quick look-ups. There may be 50,000.
 struct HostRules: Sendable {
     /// Tells whether a list that was made of the rules is still up to date.
     struct Version: Hashable, Sendable {
@@ -16,10 +16,10 @@ struct HostRules: Sendable {
         fileprivate var changes = 0
     }
 
-    /// By the host or full name in lower case.
+    /// The rules by host or full name in lower case.
     private(set) var all: [String: StoredRule] = [:]
     private(set) var version = Version()
-    /// The number of rules that limit a server or person. Most sites have none, so that most checks end there.
+    /// The number of rules that limit an instance or person. Most sites have none, so that most checks end there.
     private(set) var limits = 0
     /// The number of rules that refuse pictures.
     private(set) var closedPictures = 0
@@ -30,7 +30,7 @@ struct HostRules: Sendable {
 
     // MARK: - Reading
 
-    /// The rule for a server: its own, or else that of the nearest domain above it.
+    /// The rule for an instance: its own, or else that of the nearest domain above it.
     /// - host: in lower case. It may have a port.
     func rule(for host: some StringProtocol) -> HostRule? {
         guard !all.isEmpty else { return nil }
@@ -42,7 +42,7 @@ struct HostRules: Sendable {
         return nil
     }
 
-    /// Whether a rule blocks a server, or a person by their full name.
+    /// Whether a rule blocks an instance, or a person by their full name.
     /// - name: in lower case.
     func blocks(_ name: String) -> Bool {
         guard !all.isEmpty else { return false }
@@ -51,11 +51,11 @@ struct HostRules: Sendable {
         return rule(for: domain)?.kind == .block
     }
 
-    /// Whether a rule blocks the person. People whose server is only missing on the list of allowed ones are not forgotten: an admin who limits
-    /// federation to these may soon think better of it.
+    /// Whether a rule blocks the actor. Actors whose instance is merely missing from the allowlist are not forgotten:
+    /// an admin who restricts federation to the list may soon undo that.
     func blocks(_ person: RemotePerson) -> Bool { blocks(person.host) || blocks(person.name.lowercased()) }
 
-    /// Whether a server is on the list of those that may federate with this site.
+    /// Whether an instance is on the allowlist.
     /// - name: as for `blocks`.
     func allows(_ name: String) -> Bool { rule(for: Self.domain(of: name))?.kind == .allow }
 
@@ -91,21 +91,21 @@ extension FederationIndex {
     /// Whether any rule limits somebody.
     var hasLimits: Bool { rules.limits > 0 && setting != nil }
 
-    /// Whether only followers see the posts of this person elsewhere.
+    /// Whether only followers see the posts of this remote user.
     func isLimited(_ name: AccountName) -> Bool { hasLimits && rules(for: name).contains { $0.kind == .limit } }
 
     func refusesPictures(of name: AccountName) -> Bool {
         rules.closedPictures > 0 && setting != nil && rules(for: name).contains(where: \.refusesPictures)
     }
 
-    /// Whether no picture may be fetched from a server. It may be a server that only stores the pictures of others, so it need not be on the list of
-    /// those that may federate with this site.
+    /// Whether no picture may be fetched from a host. It may only store the pictures of other instances, so it need not
+    /// be on the allowlist.
     func refusesPictures(from host: String) -> Bool {
         guard setting != nil, let rule = rules.rule(for: host.lowercased()) else { return false }
         return rule.kind == .block || rule.refusesPictures
     }
 
-    /// The rules for a person elsewhere: their own, and those for the hosts in their name and in their id.
+    /// The rules for a remote user: their own, and those for the hosts in their name and in their id.
     private func rules(for name: AccountName) -> [HostRule] {
         guard name.isRemote else { return [] }
         let text = name.text.lowercased()

@@ -1,4 +1,4 @@
-/// Counts requests of the last minutes, so that nobody makes this server send too many to others.
+/// Counts requests of the last minutes, so that nobody makes this server send too many to other instances.
 struct RecentRequests: Sendable {
     /// The number of different reasons for requests that are remembered.
     private static let limit = 10_000
@@ -11,7 +11,7 @@ struct RecentRequests: Sendable {
     }
 
     private var entries: [String: Entry] = [:]
-    /// Before this time, there is no room for a further reason.
+    /// Before this time, the table is too full for another reason.
     private var fullUntil: UInt64 = 0
 
     /// Notes a request.

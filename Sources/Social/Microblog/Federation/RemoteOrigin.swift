@@ -1,6 +1,6 @@
 import TupleSpace
 
-/// Where a post from another server was written. These entries are in the map of the post's tuple: see `LimitedPost`.
+/// The origin of a remote post. These entries are in the map of the post's tuple: see `LimitedPost`.
 package struct RemoteOrigin: Hashable, Sendable {
     /// The post's id, which is a URL.
     package var uri: String
@@ -8,7 +8,7 @@ package struct RemoteOrigin: Hashable, Sendable {
     package var url: String?
     /// When the author edited the post last, in milliseconds since 1970; nil: never.
     var updated: UInt64?
-    /// The id of the answered post if that is on another server, too. In a `PostContent`, it is nil if the answered post is here.
+    /// The id of the parent post if that is remote, too. In a `PostContent`, it is nil if this instance has the parent.
     package var answers: String?
     /// When the post was written, in milliseconds since 1970; nil if the time in the post's id is right.
     var written: UInt64?
@@ -17,7 +17,7 @@ package struct RemoteOrigin: Hashable, Sendable {
         (self.uri, self.url, self.updated) = (uri, url == uri ? nil : url, updated)
     }
 
-    /// Returns nil for a post by somebody here.
+    /// Returns nil for a local post.
     init?(_ entries: [Value.MapEntry]) {
         guard let uri = entries["uri"]?.text else { return nil }
         self.init(uri: uri, url: entries["url"]?.text, updated: entries["updated"]?.id)

@@ -1,16 +1,17 @@
 import Federation
 
-/// The posts from elsewhere, and the addresses by which their servers know them.
+/// The remote posts, and the addresses by which their instances know them.
 ///
-/// There may be 200,000, so this table has only hashes of the addresses. The addresses themselves are in the tuples. Each process has hashes of its
-/// own: otherwise, another server could choose addresses by which its posts hide those of others.
+/// There may be 200,000, so this table has only hashes of the addresses. The addresses themselves are in the tuples.
+/// Each process has hashes of its own: otherwise, another instance could choose addresses by which its posts hide those
+/// of others.
 struct RemotePostTable: Sendable {
     /// The hashes of a post's addresses.
     struct Row: BitwiseCopyable, Sendable {
         fileprivate var uri: UInt64
         /// 0 if the post's page has no other address.
         fileprivate var page: UInt64
-        /// The answered post; 0 unless that is elsewhere, too.
+        /// The hash of the parent's address; 0 unless the parent is remote, too.
         fileprivate var answered: UInt64
         /// The estimated memory of the post, in bytes.
         var memory: UInt32
@@ -18,7 +19,7 @@ struct RemotePostTable: Sendable {
 
     private struct Answer: FlatRow {
         struct Key: FlatKey {
-            /// The hash of the answered post's address.
+            /// The hash of the parent post's address.
             var id: UInt64
             var answer: UInt64
 
@@ -36,7 +37,8 @@ struct RemotePostTable: Sendable {
     private var pages = IDTable<UInt64>()
     private var answers = FlatTable<Answer>()
 
-    /// The memory that a post takes in addition to its tuple's bytes: its places in all tables and indexes, and its mark (`script/bench mix --elsewhere`).
+    /// The memory that a post takes in addition to its tuple's bytes: its places in all tables and indexes, and its
+    /// `SeenActivity` (`script/bench mix --elsewhere`).
     private static let overhead = 830
 
     /// The estimated memory of all posts, in bytes.
@@ -55,10 +57,10 @@ struct RemotePostTable: Sendable {
         return posts[hash] ?? pages[hash]
     }
 
-    /// Whether the post answers another one elsewhere, which need not be here.
+    /// Whether the post replies to another remote post, which need not be stored.
     func isAnswer(_ post: UInt64) -> Bool { rows[post].map { $0.answered != 0 } ?? false }
 
-    /// The answers to the post with this address, the oldest first.
+    /// The replies to the post with this address, the oldest first.
     func answers(to uri: String) -> [UInt64] {
         let hash = Self.hash(uri)
         var found: [UInt64] = []
@@ -75,7 +77,7 @@ struct RemotePostTable: Sendable {
     /// - bytes: the size of the post's encoded tuple.
     mutating func add(_ post: UInt64, _ origin: RemoteOrigin, bytes: Int) {
         remove(post)
-        // A post may name any page, but only its own server is believed.
+        // A post may name any page, but only a page on its own host is trusted.
         let page = origin.url.flatMap { RemotePerson.host(of: $0) == RemotePerson.host(of: origin.uri) ? $0 : nil }
         let row = Row(
             uri: Self.hash(origin.uri), page: page.map(Self.hash) ?? 0, answered: origin.answers.map(Self.hash) ?? 0,

@@ -1,6 +1,6 @@
 import Foundation
 
-/// Reads the name of a server, or of a person there, as people type, paste and share it.
+/// Reads the name of an instance, or of a person there, as people type, paste and share it.
 enum ServerName {
     enum Problem: Error {
         /// Letters were replaced, as in `ex***le.com`.
@@ -8,7 +8,8 @@ enum ServerName {
         case missing
     }
 
-    /// - Returns: the name in lower case, such as `b.example` or `bea@b.example`. Names with other letters are encoded, as other servers write them.
+    /// - Returns: the name in lower case, such as `b.example` or `bea@b.example`. Names with other letters are encoded,
+    ///   as other instances write them.
     static func read(_ text: some StringProtocol) throws(Problem) -> String {
         // Most names in long lists are written like this.
         let name = String(text)

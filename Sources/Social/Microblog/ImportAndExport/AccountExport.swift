@@ -55,7 +55,7 @@ package struct AccountExport: Equatable, Sendable {
     }
 
     package var profile = Profile()
-    /// The profile's pictures, by their paths within an archive.
+    /// The avatar and header, by their paths within an archive.
     package var avatar: String?
     package var header: String?
     /// The oldest post comes first.

@@ -4,7 +4,7 @@ import TupleSpace
 /// The posts of a file that an account lacks, in the form in which they are imported. Long posts are split, and descriptions replace missing
 /// pictures.
 struct ImportPlan {
-    /// The posts of one round can be written at the same time. An answer is in a later round than the post that it answers.
+    /// The posts of one round can be written at the same time. A reply is in a later round than its parent.
     private(set) var rounds: [[AccountExport.Post]] = []
     /// The ids of posts that are here, by their ids in the file.
     var ids: [String: TupleID] = [:]
@@ -69,7 +69,7 @@ struct ImportPlan {
         if !others.isEmpty {
             leftOut.add("Pictures without a file: only their descriptions were imported", count: others.count)
         }
-        // Each part answers the one before it, as in a thread.
+        // Each part replies to the one before it, as in a thread.
         var previous: AccountExport.Post?
         return MessageSplitter().split(message).enumerated().map { place, text in
             var part = post
@@ -131,7 +131,7 @@ struct ImportPlan {
         var depths: [String: Int] = [:]
         for post in posts {
             var chain = [post.id]
-            // Answers in a file may form a cycle.
+            // Replies in a file may form a cycle.
             var seen: Set = [post.id]
             while depths[chain[chain.count - 1]] == nil, let parent = parents[chain[chain.count - 1]] ?? nil,
                 parents[parent] != nil, seen.insert(parent).inserted

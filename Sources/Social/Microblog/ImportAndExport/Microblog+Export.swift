@@ -11,7 +11,7 @@ extension Microblog {
     package func export(of user: Account) async throws -> AccountExport {
         var export = AccountExport()
         export.profile = user.profile
-        // The index must be up to date, because only it knows which posts the user's posts answer.
+        // The index must be up to date, because only it knows which posts the user's posts reply to.
         try await database.catchUp(.linearizable)
         export.posts = try await ownPosts(of: user.name)
         export.personal = personalExport(of: user.name)
@@ -31,7 +31,7 @@ extension Microblog {
                 }
                 return posts
             }
-            // People who have not answered yet belong to the list, too.
+            // People who have not accepted yet belong to the list, too.
             export.following = (Array(person.following.keys) + (state.requests.asked[user.name] ?? [])).sorted()
             export.muted = person.muted.keys.sorted()
             export.blocked = person.blocked.keys.sorted()
@@ -49,7 +49,7 @@ extension Microblog {
             export.scheduled = state.scheduled(by: user.name).reversed().map { later in
                 var post = AccountExport.Post(later)
                 if let answered = later.draft.answers?.rawValue {
-                    // Apps may answer a boost by the boost's own id.
+                    // Apps may reply to a boost by the boost's own id.
                     let id = state.boosts[answered]?.post ?? answered
                     if canRead(id) { post.answers = state.author(ofPost: id).map { .init(id: String(id), user: $0) } }
                 }
@@ -72,7 +72,7 @@ extension Microblog {
             posts.map { post in
                 var exported = AccountExport.Post(
                     post, state.status(post, for: name).original.post, at: clock.time(of: post.id))
-                // Another server may show the topic to everybody.
+                // Another instance may show the topic to everybody.
                 if !state.isVisible(TopicTable.key(post.topic), to: nil) { exported.visibility = .direct }
                 return exported
             }

@@ -39,7 +39,8 @@ extension Microblog {
         await federation.find(people: export.following + export.muted + export.blocked)
         let marks = newMarks(export, known, of: user.name, &result.leftOut)
         if let archive {
-            // Refuse the import now if there is no room. Posts without their pictures would not get them from a second import.
+            // Refuse the import now if the quota or the free space is too small. Posts without their pictures would not
+            // get them from a second import.
             let pictures = plan.rounds.joined().flatMap(\.pictures) + export.scheduled.flatMap(\.pictures)
             try self.pictures.checkRoom(forArchive: archive.byteCount(of: pictures), of: user)
         }
@@ -130,7 +131,7 @@ extension Microblog {
 
     private func draft(_ post: AccountExport.Post, _ ids: [String: TupleID]) -> Draft {
         let answered = post.answers.flatMap { parent in
-            // The answered post may belong to another person in this cluster.
+            // The parent post may belong to another person in this cluster.
             ids[parent.id]
                 ?? UInt64(parent.id).flatMap { id in
                     index.read { $0.author(ofPost: id) } == parent.user ? TupleID(id) : nil
@@ -144,7 +145,7 @@ extension Microblog {
         return draft
     }
 
-    /// - write: called again without the answered post, if that post is gone or hidden from the user.
+    /// - write: called again without the parent post, if that post is gone or hidden from the user.
     private func answering<Done>(_ draft: Draft, _ write: (Draft) async throws -> Done) async throws -> Done {
         do {
             return try await write(draft)

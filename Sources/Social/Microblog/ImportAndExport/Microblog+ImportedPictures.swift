@@ -54,7 +54,7 @@ extension Microblog {
         return try await upload()
     }
 
-    /// Adds the profile's pictures if the user has none here yet.
+    /// Adds the avatar and header if the user has none here yet.
     func completePictures(of export: AccountExport, from archive: any ImportedPictures, as user: SignedInUser)
         async throws
     {

@@ -66,7 +66,7 @@ package struct PersonalExport: Equatable, Sendable {
     package var pins: [AccountExport.Reference] = []
     package var featuredTopics: [String] = []
     package var endorsed: [AccountName] = []
-    /// The servers whose people the user does not want to see.
+    /// The instances whose people the user does not want to see.
     package var blockedHosts: [String] = []
     package var collections: [Collection] = []
     package var preferences = Preferences()

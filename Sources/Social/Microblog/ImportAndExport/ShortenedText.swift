@@ -20,8 +20,8 @@ package enum ShortenedText {
         return signs.count >= fewestSigns && (whole.starts(with: signs) || isPart && signs.starts(with: whole))
     }
 
-    /// The letters and digits of the text, for comparisons. Links differ in each file, and names before an answer may be missing, so both are left
-    /// out.
+    /// The letters and digits of the text, for comparisons. Links differ in each file, and names before a reply may be
+    /// missing, so both are left out.
     package static func signs(of text: some StringProtocol) -> [UInt8] {
         var signs = ""
         for word in withoutNames(Substring(text)).split(whereSeparator: \.isWhitespace) {

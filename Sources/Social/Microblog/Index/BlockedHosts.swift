@@ -1,6 +1,6 @@
 import TupleSpace
 
-/// The servers whose people a user does not want to see.
+/// The instances whose people a user does not want to see.
 struct BlockedHosts: Sendable {
     /// By host in lower case, the ids of the records.
     private var records: [String: IDList] = [:]
@@ -10,9 +10,9 @@ struct BlockedHosts: Sendable {
     /// The latest first.
     var hosts: [String] { records.sorted { $0.value.newest ?? 0 > $1.value.newest ?? 0 }.map(\.key) }
 
-    /// Whether the person has their account at one of these servers.
+    /// Whether the person has their account at one of these instances.
     func contain(_ name: AccountName) -> Bool {
-        // Nearly nobody blocks servers, and each post on a timeline is checked.
+        // Nearly nobody blocks instances, and each post on a timeline is checked.
         guard !records.isEmpty, let host = name.host else { return false }
         return records[host.lowercased()] != nil
     }

@@ -65,7 +65,7 @@ extension BlogIndex.State {
         let former = openReports.removeValue(forKey: id)
         if isPresent, fields.count == 5, let name = fields[0].name, let reporter = fields[1].name {
             openReports[id] = (name, reporter)
-            // The reporter's account was deleted, so nothing may name them any more. That is no news.
+            // The reporter's account was deleted, so nothing may name them any more. The report does not count as new.
             if former != nil { retractFromModerators(ofReport: id) }
             notifyModerators(ofReport: id, by: reporter)
             if former != nil { notified?.removeAll { $0.notification.id == id } }

@@ -166,7 +166,7 @@ extension BlogIndex.State {
 
     private typealias Notice = BlogIndex.Notification.Kind
 
-    /// Withdraws a removed post from the answers to its parent, and from the quotes of the post that it quotes.
+    /// Withdraws a removed post from the replies to its parent, and from the quotes of the post that it quotes.
     mutating func disconnect(_ post: UInt64, of author: AccountName) {
         if let parent = parent(of: post) { disconnect(answer: post, from: parent) }
         if let quoted = quoted(by: post) { disconnect(quote: post, from: quoted) }

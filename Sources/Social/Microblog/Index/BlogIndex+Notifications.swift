@@ -65,7 +65,7 @@ extension BlogIndex.State {
         let named = mentions(of: post)
         guard !named.isEmpty else { return }
         let edits = edits(of: post)
-        // The author of the answered post was notified of the answer itself.
+        // The author of the parent post was notified of the reply itself.
         for name in named where name != claims.parent?.author {
             guard let edit = lastEdit(in: edits, before: name), let person = numbers[name].map(Int.init),
                 let old = people[person].notifications.lastIndex(where: { $0.isMention(in: post) }),
@@ -118,7 +118,7 @@ extension BlogIndex.State {
         for account in accounts.values where account.isModerating { retract(account.name, id, only: .report) }
     }
 
-    /// Notifies a new moderator of the open reports. These are not reported as news.
+    /// Notifies a new moderator of the open reports. These are not reported as new.
     mutating func notifyOfOpenReports(_ account: Account) {
         guard account.isModerating else { return }
         for (id, report) in openReports { notify(account.name, .init(id: id, kind: .report, from: report.reporter)) }
@@ -197,7 +197,7 @@ extension BlogIndex.State {
             else {
                 return false
             }
-            // An answer to somebody else is half a conversation.
+            // A reply to somebody else is half a conversation.
             let answered = parent(of: post)?.author
             return (answered == nil && !lacksParent(post) || answered == author)
                 && person.notifications.isFirst(notification.id, notification.kind)

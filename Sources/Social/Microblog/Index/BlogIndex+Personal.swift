@@ -126,7 +126,7 @@ extension Dictionary where Value == UInt64 {
     }
 }
 
-// MARK: - What it does to lists of posts
+// MARK: - Effects on lists of posts
 
 extension BlogIndex.State {
     /// Returns a test whether the user wants a post or boost from the user who wrote or boosted it; nil if the user wants all.
@@ -167,7 +167,8 @@ extension BlogIndex.State {
         member == owner.name || owner.following[member] != nil
     }
 
-    /// Returns a test whether a member's post or boost belongs on the list. The rules are those of the home timeline, but for answers.
+    /// Returns a test whether a member's post or boost belongs on the list. The rules are those of the home timeline,
+    /// but for replies.
     private func isListed(on list: UInt64, of name: AccountName) -> ((UInt64) -> Bool)? {
         guard let personal = personal[name], let list = personal.lists[list], let person = person(name) else {
             return nil
@@ -188,7 +189,7 @@ extension BlogIndex.State {
     }
 }
 
-// MARK: - What it does to notifications
+// MARK: - Effects on notifications
 
 extension BlogIndex.State {
     /// Returns a test whether the user muted the sender of a notification, or its thread.
@@ -209,7 +210,7 @@ extension BlogIndex.State {
     func beginning(ofThreadWith post: UInt64) -> UInt64 {
         var place = post
         for _ in 0..<Self.threadLimit {
-            // False claims could make a ring of answers. The check that each parent is older prevents that.
+            // False claims could make a cycle of replies. The check that each parent is older prevents that.
             guard let parent = parent(of: place)?.post, parent < place else { break }
             place = parent
         }

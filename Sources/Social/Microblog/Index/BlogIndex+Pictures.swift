@@ -85,7 +85,7 @@ extension BlogIndex.State {
         return shown
     }
 
-    /// For whom an address of an image was made.
+    /// The readers for whom an image's address was made.
     enum PictureReaders: String {
         case owner = "picture"
         /// The readers of a post that shows the image.

@@ -1,6 +1,7 @@
 import TupleSpace
 
-/// What tuples say about posts. Anybody may write such tuples about any post, so only those of the post's author count for these functions.
+/// The metadata of posts. Anybody may write such tuples about any post, so only those of the post's author count for
+/// these functions.
 extension BlogIndex.State {
     /// Everything that the author says about a post; nil if that is nothing. The other functions are faster.
     func claims(of id: UInt64) -> BlogIndex.PostMetadata? { posts[id].flatMap { claims(of: id, by: $0.author) } }
@@ -32,7 +33,7 @@ extension BlogIndex.State {
         return edits
     }
 
-    /// The post that a post answers, and its author as the answer states it.
+    /// The parent of a post, and its author as the reply states it.
     func parent(of id: UInt64) -> (post: UInt64, author: AccountName)? {
         posts[id].flatMap { marks.value(of: .parent, by: $0.author, on: id) }.flatMap(facts.parent)
     }

@@ -12,7 +12,7 @@ extension BlogIndex.State {
         guard !hasOtherTuple || isPresent && event.space == BlogSpaces.limited else { return nil }
         let former = author(ofPost: key)
         let new = isPresent ? post : nil
-        // A post that was fetched from elsewhere, and then sent to this site, is news like any other.
+        // A remote post that was fetched, and then delivered to this instance, counts as new like any other.
         let isDelivered =
             new?.limited?.remote != nil && new?.isBackfilled == false && limited[key]?.isBackfilled ?? false
         let stays = new != nil && new?.user == former && !isDelivered
@@ -23,7 +23,7 @@ extension BlogIndex.State {
         guard let new else { return former.map { .removed(id, by: $0, readers: readers) } }
         add(new)
         if stays {
-            // The author of the answered post stays notified, even if the new text does not name them.
+            // The author of the parent post stays notified, even if the new text does not name them.
             if let parent = parent(of: key), !new.isBackfilled, notifiedBefore.contains(parent.author) {
                 notify(parent.author, .init(id: key, kind: .mention, from: new.user, post: key))
             }
@@ -49,7 +49,7 @@ extension BlogIndex.State {
         if post.visibility.isClosed || !topicRights.isEmpty && isPrivate(topic: TopicTable.key(post.topic)) {
             people[person].closedPosts += 1
         }
-        // Posts that are not public are on no topic's list, and neither are those from other servers.
+        // Posts that are not public are on no topic's list, and neither are those from other instances.
         let isRemote = post.limited?.remote != nil
         let isPublic = post.visibility == .public && !isRemote
         if isPublic { everything.insert(id) }
@@ -93,7 +93,7 @@ extension BlogIndex.State {
         limited[id] = .init(
             tuple: new.tuple.rawValue, visibility: new.visibility, audience: Set(new.audience),
             topic: TopicTable.key(post.topic), details: details, isBackfilled: new.isBackfilled)
-        // Pictures elsewhere are not stored here.
+        // Remote pictures are not stored here.
         for image in new.details.images where new.remote == nil {
             picture(image.id.rawValue, in: id, by: post.user, isPresent: true)
         }

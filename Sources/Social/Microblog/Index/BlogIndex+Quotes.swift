@@ -45,7 +45,7 @@ extension BlogIndex.State {
         }
     }
 
-    // MARK: - Who may quote
+    // MARK: - Quote policies
 
     /// Only the author may quote a post that not everybody can read.
     func quotePolicy(of post: UInt64) -> QuotePolicy {

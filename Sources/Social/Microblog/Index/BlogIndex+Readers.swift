@@ -14,10 +14,10 @@ extension BlogIndex.State {
     /// The same for one post or boost. Such a test has a copy of the whole state, which costs more than the check itself.
     func canRead(_ id: UInt64, _ reader: AccountName?) -> Bool { canRead(id, readerContext(of: reader)) }
 
-    /// A reader with what is the same for all posts.
+    /// A reader, with the data that is the same for all posts.
     struct ReaderContext {
         var reader: AccountName?
-        /// Whether this stands for everybody, signed in or not. Visitors see only some of the public posts from elsewhere.
+        /// Whether this stands for everybody, signed in or not. Visitors see only some of the public remote posts.
         var isEverybody = false
         /// The reader's place in `people`.
         var person: Int?
@@ -85,7 +85,7 @@ extension BlogIndex.State {
 
     /// Whether a reader may read a post that is not public.
     private func mayRead(_ post: UInt64, by author: Int, _ readerContext: ReaderContext) -> Bool {
-        // Most posts on a home timeline may be from elsewhere, so look at the rest only if it matters.
+        // Most posts on a home timeline may be remote, so look at the rest only if it matters.
         if readerContext.reader != nil, topicRights.isEmpty, limited.visibility(of: post)?.isClosed == false {
             return true
         }
@@ -100,11 +100,11 @@ extension BlogIndex.State {
             && readerContext.person.map { people[$0].following[people[author].name] != nil } ?? false
     }
 
-    /// The number of posts from elsewhere, each an answer to the next, above which somebody here is sought.
+    /// The maximum number of remote ancestors that are searched for a local post.
     private static let longestRemoteWalk = 50
 
-    /// Whether a post from elsewhere is below one by somebody here. Visitors who are not signed in see no others: this site does not publish what
-    /// people on other servers say to each other.
+    /// Whether a remote post is below a local one. Visitors who are not signed in see no other remote posts: this site
+    /// does not publish what remote users say to each other.
     private func isInLocalThread(_ post: UInt64) -> Bool {
         var place = post
         for _ in 0..<Self.longestRemoteWalk {
@@ -142,8 +142,8 @@ extension BlogIndex.State {
         }
     }
 
-    /// The test of `canRead` for lists that contain more than the reader asked for by name. They also leave out users whom the reader mutes, and
-    /// people elsewhere whom an admin limits.
+    /// The test of `canRead` for lists that contain more than the reader asked for by name. They also leave out users
+    /// whom the reader mutes, and remote users whom an admin limits.
     func isListed(for reader: AccountName?) -> (UInt64) -> Bool {
         let canRead = canRead(reader)
         let person = reader.flatMap(person)
@@ -215,10 +215,10 @@ extension BlogIndex.State {
         return newest
     }
 
-    /// The maximum number of answers that are checked in order to count them.
+    /// The maximum number of replies that are checked in order to count them.
     private static let countedAnswers = 10_000
 
-    /// The number of answers that everybody may read.
+    /// The number of replies that everybody may read.
     func answerCount(of post: UInt64) -> Int {
         let all = marks.count(.answer, on: post)
         guard all > 0, !limited.isEmpty || !topicRights.isEmpty else { return all }
@@ -232,14 +232,15 @@ extension BlogIndex.State {
         return count
     }
 
-    /// Whether a reader who sees an answer may know of its parent, too.
+    /// Whether a reader who sees a reply may know of its parent, too.
     ///
-    /// Visitors read some public posts only at their own servers. They still learn which post is answered, and so do the servers that get the answer.
+    /// Visitors read some public posts only on their own instances. They still learn which post is the parent, and so
+    /// do the instances that get the reply.
     func isKnown(parent: UInt64, to reader: AccountName?) -> Bool {
         posts[parent] != nil && (canRead(parent, reader) || reader == nil && isForAll(parent))
     }
 
-    /// Whether everybody may read a post. Visitors who are not signed in may still not see it here, if it is from elsewhere.
+    /// Whether everybody may read a post. Visitors who are not signed in may still not see it here, if it is remote.
     func isForAll(_ post: UInt64) -> Bool { canRead(post, everybody) }
 
     private var everybody: ReaderContext {

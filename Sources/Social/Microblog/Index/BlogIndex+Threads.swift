@@ -1,18 +1,18 @@
 import TupleSpace
 
 extension BlogIndex {
-    /// A page of the answers to a post.
+    /// A page of the replies to a post.
     struct AnswerPage: Sendable {
-        /// The answers and all posts shown below them, in the order in which they were written.
+        /// The replies and all posts shown below them, in the order in which they were written.
         var ids: [UInt64] = []
-        /// Posts on this page with further answers. The posts' own pages show those.
+        /// Posts on this page with further replies. The posts' own pages show those.
         var cut: Set<UInt64> = []
-        /// The next page has the answers before this one; nil if there is no next page.
+        /// The next page has the replies before this one; nil if there is no next page.
         var earlier: UInt64?
     }
 }
 
-/// Threads: posts and their answers.
+/// Threads: posts and their replies.
 extension BlogIndex.State {
     static let threadLimit = 1_000
 
@@ -27,7 +27,7 @@ extension BlogIndex.State {
     func ancestors(of post: UInt64, upTo limit: Int) -> [UInt64] {
         var ancestors: [UInt64] = []
         var place = post
-        // False claims could make a ring of answers. The check that each parent is older prevents that.
+        // False claims could make a cycle of replies. The check that each parent is older prevents that.
         while let parent = parent(of: place)?.post, parent < place, ancestors.count < limit {
             ancestors.append(parent)
             place = parent
@@ -35,10 +35,10 @@ extension BlogIndex.State {
         return ancestors.reversed()
     }
 
-    /// Whether a post answers one elsewhere that has not been here since.
+    /// Whether a post replies to a remote post that has not been stored since.
     func lacksParent(_ post: UInt64) -> Bool { federation.posts.isAnswer(post) && parent(of: post) == nil }
 
-    /// The answers to a post elsewhere that is not here, or no longer.
+    /// The replies to a remote post that is not stored, or no longer.
     /// - Returns: the lowest ids first.
     func answersWithoutParent(to uri: String) -> [(id: UInt64, author: AccountName)] {
         federation.posts.answers(to: uri).compactMap { answer in
@@ -47,12 +47,12 @@ extension BlogIndex.State {
         }
     }
 
-    /// The posts below a post, each one after the post that it answers.
+    /// The posts below a post, each one after its parent.
     private func descendants(of post: UInt64, upTo limit: Int) -> [UInt64] {
         var descendants: [UInt64] = []
         var waiting = [post]
         while let next = waiting.popLast(), descendants.count < limit {
-            // If there are too many answers, the newest are shown, so that people see the answer that they just wrote.
+            // If there are too many replies, the newest are shown, so that people see the reply that they just wrote.
             marks.forEachAnswer(to: next, newestFirst: true) { reply in
                 guard descendants.count < limit else { return false }
                 guard isAnswer(reply, to: next) else { return true }
@@ -70,12 +70,13 @@ extension BlogIndex.State {
 
     // MARK: - Pages
 
-    /// The number of posts that are shown below each answer, if there are many answers. The others are on the pages of the posts that they answer.
+    /// The number of posts that are shown below each reply, if there are many replies. The others are on the pages of
+    /// their parents.
     private static let shownBelow = 20
 
-    /// The newest answers to a post, each with the posts below it.
+    /// The newest replies to a post, each with the posts below it.
     /// - Parameters:
-    ///   - last: returns the answers before this one; nil: the newest.
+    ///   - last: returns the replies before this one; nil: the newest.
     ///   - limit: the page is full with this many posts, or a few more.
     func answers(to post: UInt64, before last: UInt64?, upTo limit: Int, for reader: AccountName?)
         -> BlogIndex.AnswerPage
@@ -86,13 +87,14 @@ extension BlogIndex.State {
         var (page, last, rest) = (BlogIndex.AnswerPage(), last, StatusPage.lookedAt)
         marks.forEachAnswer(to: post, below: last, newestFirst: true) { answer in
             guard page.ids.count < limit, rest > 0 else {
-                // The next page can begin anywhere between two answers. The id of a hidden one would tell when it was written.
+                // The next page can begin anywhere between two replies. The id of a hidden one would tell when it was
+                // written.
                 page.earlier = last.map { canRead($0) ? $0 : answer + ($0 - answer + 1) / 2 }
                 return false
             }
             (last, rest) = (answer, rest - 1)
             guard isAnswer(answer, to: post) else { return true }
-            // If the reader may not see the answer, its own page is not available, so this page has everything below it.
+            // If the reader may not see the reply, its own page is not available, so this page has everything below it.
             let branch = branch(from: answer, upTo: isListed(answer) ? room : limit, lookingAt: &rest, isListed)
             page.ids += branch.ids.filter(isListed)
             page.cut.formUnion(branch.cut)
@@ -103,8 +105,8 @@ extension BlogIndex.State {
     }
 
     /// A post and the nearest posts below it that are listed.
-    /// - most: the number of answers that may still be examined for the whole page.
-    /// - Returns: also those of the posts that have further answers.
+    /// - most: the number of replies that may still be examined for the whole page.
+    /// - Returns: also those of the posts that have further replies.
     private func branch(
         from root: UInt64, upTo room: Int, lookingAt most: inout Int, _ isListed: (UInt64) -> Bool
     ) -> (ids: [UInt64], cut: [UInt64]) {
@@ -121,7 +123,7 @@ extension BlogIndex.State {
         return (ids, cut)
     }
 
-    /// The newest answers to a post that are listed. In place of any other answer come those below it.
+    /// The newest replies to a post that are listed. In place of any other reply come those below it.
     private func listedAnswers(
         to post: UInt64, upTo limit: Int, lookingAt rest: inout Int, _ isListed: (UInt64) -> Bool
     ) -> [UInt64] {
@@ -140,13 +142,14 @@ extension BlogIndex.State {
 
     // MARK: - News
 
-    /// The most new answers of a thread that are counted and shown.
+    /// The most new replies of a thread that are counted and shown.
     private static let newAnswers = 100
 
-    /// The newest answers anywhere below a post that others wrote after `last`, as far as the reader wants to see them.
+    /// The newest replies anywhere below a post that others wrote after `last`, as far as the reader wants to see them.
     func newAnswers(below post: UInt64, after last: UInt64, for reader: AccountName?) -> [UInt64] {
         let isListed = isListed(for: reader)
-        // Look at the newest answers of all threads, because a long thread has more posts than were written since its page was made.
+        // Look at the newest replies of all threads, because a long thread has more posts than were written since its
+        // page was made.
         var (found, known, rest, steps) = ([UInt64](), [post: true], StatusPage.lookedAt, Self.longestWalk)
         allAnswers.forEach(above: max(post, last), newestFirst: true) { answer in
             guard found.count < Self.newAnswers, rest > 0 else { return false }
@@ -159,7 +162,7 @@ extension BlogIndex.State {
         return found
     }
 
-    /// The newest answer in any thread that the reader may know of.
+    /// The newest reply in any thread that the reader may know of.
     func newestAnswer(for reader: AccountName?) -> UInt64? {
         let canRead = canRead(reader)
         var (newest, rest) = (UInt64?.none, StatusPage.lookedAt)
@@ -171,7 +174,8 @@ extension BlogIndex.State {
         return newest
     }
 
-    /// Adds the answers that were written after `last` to a page, wherever they are in the thread, each with the post that it answers.
+    /// Adds the replies that were written after `last` to a page, wherever they are in the thread, each with its
+    /// parent.
     func addNewAnswers(
         to page: inout BlogIndex.AnswerPage, below post: UInt64, after last: UInt64, for reader: AccountName?
     ) {
@@ -181,10 +185,11 @@ extension BlogIndex.State {
         page.ids = Set(page.ids + new + answered).sorted()
     }
 
-    /// Whether an answer belongs to the thread below a post.
+    /// Whether a reply belongs to the thread below a post.
     /// - Parameters:
-    ///   - known: the results for the posts on the way, so that many answers in a long thread do not each walk through all of it.
-    ///   - steps: the number of posts that may still be passed on the way, for all answers together.
+    ///   - known: the results for the posts on the way, so that many replies in a long thread do not each walk through
+    ///     all of it.
+    ///   - steps: the number of posts that may still be passed on the way, for all replies together.
     private func isBelow(
         _ post: UInt64, _ answer: UInt64, _ known: inout [UInt64: Bool], _ steps: inout Int
     ) -> Bool {

@@ -54,19 +54,19 @@ extension BlogIndex.State {
         guard isWhole(id), isMeantForHome(id, of: person) else { return false }
         // The people named in a direct post are notified of it.
         if limited.visibility(of: id) == .direct, author(ofPost: id) != person.name { return false }
-        // An answer to somebody whom the person does not follow is half a conversation.
+        // A reply to somebody whom the person does not follow is half a conversation.
         if let parent = parent(of: id), let author = author(ofPost: id), author != person.name {
             guard [person.name, author].contains(parent.author) || person.following[parent.author] != nil else {
                 return false
             }
         } else if lacksParent(id) {
-            // Nobody here knows yet whom it answers.
+            // This instance does not know the parent's author yet.
             return false
         }
         return !isHidden(id, from: person)
     }
 
-    /// What is the same for all posts on somebody's home timeline.
+    /// The tests that are the same for all posts on a user's home timeline.
     private struct HomeTests {
         var readerContext: ReaderContext
         /// Nil if the reader has no such options.

@@ -17,11 +17,11 @@ package final class BlogIndex: Sendable {
         var everything = IDList()
         /// Posts whose tuples are in `BlogSpaces.limited`.
         var limited = LimitedTable()
-        /// Favourites, boosts, answers and what else is said about posts.
+        /// Favourites, boosts, replies and what else is said about posts.
         var marks = MarkTable()
         /// By post, the posts that quote it, as their authors claim. Posts without quotes have no entry.
         var quotes: [UInt64: IDList] = [:]
-        /// All posts that answer another one.
+        /// All posts that reply to another one.
         var allAnswers = IDList()
         var accounts = AccountTable()
         var settings = SiteSettings()
@@ -43,7 +43,7 @@ package final class BlogIndex: Sendable {
         var requests = FollowRequests()
         /// Follows, mutes and blocks that several tuples state.
         var repeated = RepeatedFacts()
-        /// Posts for followers that also went to followers at other servers.
+        /// Posts for followers that also went to followers at other instances.
         var sharedPosts: Set<UInt64> = []
         var polls = PollTable()
         let knownConversations = KnownConversations()
@@ -91,7 +91,7 @@ package final class BlogIndex: Sendable {
         var isBackfilled: Bool
     }
 
-    /// What a post's author says about it in tuples beside the post.
+    /// The metadata that a post's author states in tuples beside the post.
     struct PostMetadata: Sendable {
         var parent: (post: UInt64, author: AccountName)?
         var details: PostDetails?

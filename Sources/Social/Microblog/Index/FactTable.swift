@@ -74,7 +74,7 @@ struct FactTable: Sendable {
         number == Self.stranger ? strangers[id] ?? "" : names[Int(number)]
     }
 
-    /// The post that a reply answers, and its author as the reply claims.
+    /// The parent of a reply, and its author as the reply claims.
     func parent(in reply: UInt64) -> (post: UInt64, author: AccountName)? {
         replies[reply].map { ($0.parent, name($0.author, reply)) }
     }
@@ -138,8 +138,8 @@ struct FactTable: Sendable {
         bookmarks[id] = Mark(post: post, by: person, author: person)
     }
 
-    /// Adds the fact that a post answers another one.
-    /// - author: the number of the answered post's author, as the tuple claims.
+    /// Adds the fact that a post replies to another one.
+    /// - author: the number of the parent post's author, as the tuple claims.
     mutating func add(reply id: UInt64, in post: UInt64, by person: Int32, to parent: UInt64, author: Int32) {
         replies[id] = Reply(post: post, parent: parent, by: person, author: author)
     }

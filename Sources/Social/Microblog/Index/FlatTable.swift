@@ -27,7 +27,7 @@ struct FlatTable<Row: FlatRow>: Sendable {
             self.rows.append(contentsOf: more)
         }
 
-        /// Makes room for one more row. An array that grows by itself doubles its memory.
+        /// Reserves memory for one more row. An array that grows by itself doubles its memory.
         mutating func reserve() {
             guard rows.count == rows.capacity else { return }
             rows.reserveCapacity(min(max(FlatTable.chunkRows, rows.count + 1), rows.count + max(4, rows.count / 4)))

@@ -14,9 +14,9 @@ struct FollowRequests: Sendable {
         init(_ follower: AccountName, _ followed: AccountName) { (self.follower, self.followed) = (follower, followed) }
     }
 
-    /// By the person who has to answer, the people who wait, each with the id of the follow.
+    /// By the person who has to accept, the people who wait, each with the id of the follow.
     fileprivate(set) var waiting: [AccountName: [AccountName: UInt64]] = [:]
-    /// By the person who waits, the people who have to answer.
+    /// By the person who waits, the people who have to accept.
     fileprivate(set) var asked: [AccountName: Set<AccountName>] = [:]
     /// By person, the records that say that follows must wait. The oldest one counts.
     private var approving: [AccountName: IDList] = [:]
@@ -28,13 +28,13 @@ struct FollowRequests: Sendable {
     fileprivate(set) var successors: [AccountName: (tuple: UInt64, id: String)] = [:]
     /// Follows in tuples that are older than the follows themselves. They do not count before a server has written them anew.
     private(set) var inOldTuples: Set<UInt64> = []
-    /// Whether federation was ever turned on. Before that, a name such as `bot@machine` belongs to a program here.
+    /// Whether federation was ever turned on. Before that, a name such as `bot@machine` belongs to a local program.
     fileprivate var knowsOthers = false
 
     /// Whether the person approves each new follower.
     func approves(_ name: AccountName) -> Bool { !approving.isEmpty && approving[name] != nil }
 
-    /// The id above which follows must wait for an answer; nil if none must.
+    /// The id above which follows must wait for approval; nil if none must.
     private func start(of name: AccountName) -> UInt64? {
         guard !approving.isEmpty else { return nil }
         var oldest: UInt64?
@@ -68,7 +68,8 @@ struct FollowRequests: Sendable {
 
     /// Whether a follow must be written anew, because the id of its tuple does not tell since when there is the follow.
     ///
-    /// A program can change what an old tuple of its user says, or hold one back and return it. Otherwise, its user could follow without an answer.
+    /// A program can change what an old tuple of its user says, or hold one back and return it. Otherwise, its user
+    /// could follow without approval.
     /// - old: what the tuple said until now; nil if it was not there.
     mutating func mustRenew(_ fact: Fact, insteadOf old: Fact?, _ event: Event) -> Bool {
         guard case .follow = fact, event.kind != .write, fact != old else { return false }
@@ -175,7 +176,7 @@ extension BlogIndex.State {
         if !isNews { notified?.removeAll { $0.name == name && $0.notification == notification } }
     }
 
-    // MARK: - What decides
+    // MARK: - Approvals and moves
 
     /// Applies a record that says which follows count, or where somebody has moved.
     mutating func decide(by record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
@@ -200,7 +201,7 @@ extension BlogIndex.State {
         }
     }
 
-    /// Applies a tuple about people elsewhere: they have accepted a follow, or have moved.
+    /// Applies a tuple about remote users: they have accepted a follow, or have moved.
     mutating func decide(byRemoteTuple fields: [Value], _ id: UInt64, isPresent: Bool) {
         if let follow = RemoteFollow(fields) {
             let pair = FollowRequests.Pair(AccountName(follow.follower), AccountName(follow.followed))
@@ -220,7 +221,7 @@ extension BlogIndex.State {
         }
     }
 
-    /// Follows of people elsewhere need an answer as soon as federation is on for the first time.
+    /// Follows of remote users need an `Accept` as soon as federation is on for the first time.
     mutating func noteFederation() {
         guard !requests.knowsOthers, federation.setting != nil else { return }
         requests.knowsOthers = true
@@ -229,13 +230,14 @@ extension BlogIndex.State {
 
     // MARK: - Reading
 
-    /// Whether somebody here follows a person, or wants to.
+    /// Whether a local user follows a person, or wants to.
     func isWanted(_ name: AccountName) -> Bool { followers[name] != nil || requests.waiting[name] != nil }
 
-    /// Whether somebody asked to follow another person, who has not answered yet.
+    /// Whether somebody asked to follow another person, who has not accepted or rejected the follow yet.
     func hasAsked(_ name: AccountName, toFollow other: AccountName) -> Bool { requests.waiting[other]?[name] != nil }
 
-    /// The follow about which another server was told; nil if there is none, or if a program has written more of them.
+    /// The follow about which another instance was told; nil if there is none, or if a program has written more of
+    /// them.
     func askedFollow(of other: AccountName, by name: AccountName) -> UInt64? {
         guard repeated.newest(.init(.follow, by: name, other.text)) == nil else { return nil }
         return follow(other, by: name)
@@ -270,7 +272,7 @@ extension BlogIndex.State {
         return AccountName(person.name)
     }
 
-    /// The accounts elsewhere that may move to somebody here, the oldest alias first.
+    /// The remote accounts that may move to a local user, the oldest alias first.
     func aliases(of name: AccountName) -> [(tuple: UInt64, name: AccountName, account: String)] {
         // Do not copy the person out of the array: the record is large.
         guard let place = numbers[name].map(Int.init), let records = people[place].records[.alias] else { return [] }

@@ -3,8 +3,9 @@ import TupleSpace
 
 /// Builds an index from all tuples.
 ///
-/// There may be millions. Nearly all are posts, or say that somebody liked, answered or described one. These are read from their encodings, with names
-/// that are looked up by their bytes, in a third of the time. For all others, it does the same as for a change.
+/// There may be millions. Nearly all are posts, or say that somebody liked, replied to or described one. These are read
+/// from their encodings, with names that are looked up by their bytes, in a third of the time. For all others, it does
+/// the same as for a change.
 struct IndexLoader {
     private var state: BlogIndex.State
     private var gathered = GatheredMarks()
@@ -141,7 +142,7 @@ struct IndexLoader {
         reader != person && account(of: reader) < id
     }
 
-    /// - Returns: false unless this is the first tuple in which the author of a public post says what it answers.
+    /// - Returns: false unless this is the first tuple in which the author of a public post says what it replies to.
     private mutating func addReply(
         _ id: UInt64, by name: UnsafeRawBufferPointer, in post: UInt64, _ rest: EncodedFields
     ) -> Bool {

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// What is new in a user's conversations.
+/// The unread state of a user's conversations.
 struct ConversationNews: Sendable {
     /// The number of conversations with unread posts.
     var unread = 0

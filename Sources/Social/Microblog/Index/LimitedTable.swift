@@ -1,6 +1,6 @@
 import TupleSpace
 
-/// What the index knows of posts whose tuples are in `BlogSpaces.limited`.
+/// The index's data about posts whose tuples are in `BlogSpaces.limited`.
 struct LimitedTable: Sendable {
     private struct Row: BitwiseCopyable, Sendable {
         var tuple: UInt64

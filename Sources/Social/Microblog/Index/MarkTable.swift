@@ -1,22 +1,24 @@
 import TupleSpace
 
-/// What tuples in `BlogSpaces.relations` say about each post, found by the post. All of it is in one table, because most posts have little.
+/// The facts in `BlogSpaces.relations` about each post, found by the post. All of it is in one table, because most
+/// posts have little.
 ///
 /// Any program may write several tuples that say the same, or claims that contradict each other. The latest one counts. If it is removed, the one
 /// before it counts again, so that all servers agree, however long each has run.
 struct MarkTable: Sendable {
-    /// What anybody may say about a post.
+    /// The facts that anybody may state about a post.
     enum Kind: UInt32 {
         case favourite, boost
         /// The post names this user, who was notified.
         case mention
         /// The user withdrew a post of theirs that this one quotes.
         case withdrawal
-        /// The post has this answer. It belongs to no person.
+        /// The post has this reply. It belongs to no person.
         case answer
     }
 
-    /// What only the author may say about a post. Anybody may write such tuples about any post, so the table also has the claims of others.
+    /// The metadata that only a post's author may state. Anybody may write such tuples about any post, so the table
+    /// also has the claims of others.
     enum Claim: UInt32 {
         case parent, details, quoted, quotePolicy
         /// An earlier version of the post. There may be several.
@@ -47,7 +49,7 @@ struct MarkTable: Sendable {
             (self.post, self.tag, tuple) = (Halves(post), tag, Halves(id))
         }
 
-        /// The id of the tuple; for answers, that of the answer.
+        /// The id of the tuple; for replies, that of the reply.
         var id: UInt64 { tuple.value }
         var key: Key { Key(id: post.value, tag: tag, tuple: MarkTable.hasMany(tag) ? id : 0) }
     }
@@ -152,14 +154,14 @@ struct MarkTable: Sendable {
         return marks
     }
 
-    // MARK: - Answers
+    // MARK: - Replies
 
     mutating func set(answer: UInt64, to post: UInt64, isPresent: Bool) {
         set(.answer, answer, by: 0, on: post, isPresent: isPresent)
     }
 
-    /// Calls `visit` with the answers to a post, as their authors claim, until it returns false.
-    /// - below: only answers with lower ids.
+    /// Calls `visit` with the replies to a post, as their authors claim, until it returns false.
+    /// - below: only replies with lower ids.
     func forEachAnswer(to post: UInt64, below: UInt64? = nil, newestFirst: Bool, _ visit: (UInt64) -> Bool) {
         let tag = Self.tag(.answer, by: 0)
         forEach(from: tag, to: tag, of: post, below: below, newestFirst: newestFirst) { visit($0.id) }

@@ -3,7 +3,7 @@ import TupleSpace
 extension BlogIndex {
     package struct Notification: Equatable, Sendable {
         package enum Kind: String, Sendable, CaseIterable {
-            /// Somebody named the user in a post, or answered one of the user's posts.
+            /// Somebody named the user in a post, or replied to one of the user's posts.
             case mention
             case favourite, boost, follow
             /// Somebody wants to follow the user, who approves each follower.
@@ -51,7 +51,8 @@ extension BlogIndex {
         package var members: [Notification]
 
         /// A page of groups, the one with the newest notification first.
-        /// - notifications: those from the beginning of the page on. The page ends at the first one whose group has no room.
+        /// - notifications: those from the beginning of the page on. The page ends at the first one whose group does
+        ///   not fit.
         static func page(
             _ notifications: some Sequence<Notification>, limit: Int, together kinds: Set<Notification.Kind>
         ) -> [NotificationGroup] {

@@ -50,7 +50,8 @@ extension PostDetails {
 }
 
 extension PostDetails {
-    /// The details without the addresses and descriptions of pictures. The index does not need them for posts from elsewhere, of which there are many.
+    /// The details without the addresses and descriptions of pictures. The index does not need them for remote posts,
+    /// of which there are many.
     var outline: PostDetails {
         var outline = self
         outline.images = images.isEmpty ? [] : [.placeholder]
@@ -59,6 +60,6 @@ extension PostDetails {
 }
 
 extension AttachedPicture {
-    /// Stands for all pictures of a post from elsewhere.
+    /// Stands for all pictures of a remote post.
     fileprivate static let placeholder = AttachedPicture(id: TupleID(0), description: "", width: 0, height: 0)
 }

@@ -1,6 +1,6 @@
 import TupleSpace
 
-/// What `BlogSpaces.settings` says about the site itself.
+/// The site's own settings from `BlogSpaces.settings`.
 struct SiteSettings: Sendable {
     /// The admins' description of the site, and the id of its tuple.
     private(set) var site = (id: UInt64(0), site: Site())

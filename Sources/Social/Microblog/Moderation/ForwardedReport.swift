@@ -1,8 +1,9 @@
 import Federation
 import TupleSpace
 
-/// A report for the moderators of another server: `("forwarded", map)` in `BlogSpaces.reports`. The site itself sends it, and it does not say who
-/// complained. It is separate from the report here, which the moderators may resolve before the other server answers.
+/// A report for the moderators of another instance: `("forwarded", map)` in `BlogSpaces.reports`. The instance actor
+/// sends it, and it does not say who complained. It is separate from the local report, which the moderators may resolve
+/// before it is delivered.
 package struct ForwardedReport: Equatable, Sendable {
     /// The id of the reported person, which is a URL.
     package var person: String
@@ -35,7 +36,7 @@ package struct ForwardedReport: Equatable, Sendable {
 }
 
 extension ModerationService {
-    /// The server whose moderators can be told of a report about this person; nil for people here.
+    /// The instance whose moderators can be sent a report about this person; nil for local users.
     package func instanceToNotify(about name: AccountName) -> String? {
         index.read { state in
             guard state.federation.isOn, let person = state.federation.account(named: name)?.remote,
@@ -45,7 +46,7 @@ extension ModerationService {
         }
     }
 
-    /// Adds the steps that send a report to the reported person's server, if that is possible.
+    /// Adds the steps that send a report to the reported person's instance, if that is possible.
     func addSteps(
         toForward posts: [TupleID], by name: AccountName, _ comment: String, _ transaction: inout BlogTransaction
     ) async throws(Failure) {
@@ -62,7 +63,7 @@ extension ModerationService {
     }
 
     /// The content of an `OutboxEntry` with the action `report`.
-    /// - id: the act's object.
+    /// - id: the outbox entry's object.
     package func forwardedReport(_ id: UInt64) async throws -> ForwardedReport? {
         let page = Page(only: TupleID(id))
         return try await server.readAll(
@@ -71,10 +72,10 @@ extension ModerationService {
     }
 }
 
-// MARK: - From other servers
+// MARK: - From other instances
 
 extension InboxService {
-    /// Adds the steps that store a report by another server, as one report about each person.
+    /// Adds the steps that store a report by another instance, as one report about each person.
     /// - Returns: false if the report is ignored, because a rule says so or there are too many.
     func store(
         _ report: RemoteReport, from sender: RemotePerson, _ transaction: inout BlogTransaction
@@ -104,7 +105,7 @@ extension InboxService {
                 try await moderation.copy(shown, about: name, by: reporter)
                 try await moderation.holdPosts(of: whole, for: Limits.leaseMilliseconds)
             } catch let problem as BlogError where problem.kind == .tooMany {
-                // The other server knows that it has sent many.
+                // The other instance knows that it has sent many.
                 return !transaction.steps.isEmpty
             }
         }
@@ -113,7 +114,7 @@ extension InboxService {
 }
 
 extension FederationIndex {
-    /// Whether reports from a server are ignored.
+    /// Whether reports from an instance are ignored.
     fileprivate func refusesReports(from sender: RemotePerson) -> Bool {
         [sender.host, String(HostRules.domain(of: sender.name.lowercased()))].contains {
             rules.rule(for: $0)?.refusesReports ?? false
@@ -122,12 +123,12 @@ extension FederationIndex {
 }
 
 extension BlogIndex.State {
-    /// Whether somebody at another server may read a post or boost, so that its moderators may report it.
+    /// Whether somebody at another instance may read a post or boost, so that its moderators may report it.
     func isKnown(_ id: UInt64, at host: String) -> Bool {
         let post = boosts[id]?.post ?? id
         guard posts[post] != nil, let author = author(ofPost: post) else { return false }
         if isForAll(post) { return true }
-        // Some posts never leave this site, whoever they mention. Another server could only guess their ids.
+        // Some posts never leave this site, whoever they mention. Another instance could only guess their ids.
         guard mayBeFederated(post), let limited = limited[post] else { return false }
         func isPresent(_ name: AccountName) -> Bool { federation.account(named: name)?.remote?.host == host }
         return limited.audience.contains(where: isPresent)

@@ -9,7 +9,7 @@ extension ModerationService {
         let ids = index.read { $0.reportable(ids, of: name, by: reporter) }
         guard !ids.isEmpty else { return }
         let known = try await copies(ReportedPost.template(by: reporter))
-        // Nobody keeps more pictures than there is room left for all others.
+        // No reporter may keep more pictures than there is free space left for all others.
         let most = min(BlogLimits.reportedPictureBytes, pictures.pictureRoom.map { Int(clamping: $0) } ?? .max)
         var room = most - known.reduce(0) { $0 + $1.pictureBytes }
         for id in ids where !known.contains(where: { $0.about == name && $0.id == id }) {
@@ -112,8 +112,8 @@ extension ModerationService {
                         try await pruneReports(at: clock.now)
                     } != nil
             }
-            // A copy that no report needs only takes room, so once an hour is enough. A server that has just started tries again soon, because it may
-            // still wait for its index or for a leader.
+            // A copy that no report needs only takes space, so once an hour is enough. A server that has just started
+            // tries again soon, because it may still wait for its index or for a leader.
             await Task.pause(for: isDone ? pause : min(pause, .seconds(5)))
         }
     }

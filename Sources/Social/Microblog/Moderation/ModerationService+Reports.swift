@@ -3,7 +3,8 @@ import TupleSpace
 
 extension ModerationService {
     /// Reports a user to the moderators. There is one open report for each reporter, person and post: a second one is merged with the first.
-    /// - isForwarded: whether to tell also the moderators of a person elsewhere. They do not learn who reported this.
+    /// - isForwarded: whether to forward the report to the moderators of a remote user's instance. They do not learn
+    ///   who reported this.
     package func report(
         _ name: AccountName, _ posts: [TupleID], category: String, comment: String, isForwarded: Bool = false,
         as user: SignedInUser
@@ -43,7 +44,7 @@ extension ModerationService {
             report.name == name
                 && (report.posts.isEmpty && posts.isEmpty || report.posts.contains(where: posts.contains))
         }.prefix(BlogLimits.joinedReports).filter { report in
-            // A report whose posts have no room in the new one stays open beside it.
+            // A report whose posts do not fit into the new one stays open beside it.
             let more = report.posts.filter { !all.contains($0) }
             guard all.count + more.count <= BlogLimits.postsPerReport else { return false }
             all += more
@@ -61,7 +62,7 @@ extension ModerationService {
         if report.comment.isEmpty {
             report.comment = comments.first ?? ""
         } else if new.server != nil {
-            // Several people may have complained there.
+            // Several people may have complained at that instance.
             report.comment = String(([new.comment] + comments).joined(separator: "\n").prefix(1_000))
         }
         for merged in former { transaction.add(.takeIfAny(space: BlogSpaces.reports, .init(merged.template))) }
@@ -170,7 +171,8 @@ extension ModerationService {
     package func suspend(_ name: AccountName, by user: SignedInUser, reason: String = "") async throws -> Account {
         let name = accounts.account(named: name)?.name ?? name
         let mayResolve = handlesReports(about: name, user.account)
-        // The transaction must have room for the steps that suspend the account, also beside older servers. Further reports follow.
+        // The transaction must also hold the steps that suspend the account, also beside older servers. Further reports
+        // follow.
         let first = try await mayResolve ? reports(about: name).prefix((Limits.fewSteps - 4) / 4) : []
         let account = try await accounts.setStanding(
             .suspended, of: name, by: user, reason: reason, with: first.flatMap { steps(toResolve: $0, by: user) }

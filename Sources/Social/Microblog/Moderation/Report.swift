@@ -42,7 +42,7 @@ package struct Report: Sendable, Identifiable {
         return category
     }
 
-    /// The server whose moderators sent the report, such as `b.example`; nil if somebody here made it.
+    /// The instance whose moderators sent the report, such as `b.example`; nil if a local user made it.
     package var server: String? { reporter.reportingServer }
 
     private static let formerReporter = "deleted-"
@@ -58,6 +58,6 @@ package struct Report: Sendable, Identifiable {
 }
 
 extension AccountName {
-    /// The server, if this is the reporter of a report from elsewhere. Nobody here can have a name with a dot.
+    /// The instance, if this is the reporter of a remote report. No local user can have a name with a dot.
     var reportingServer: String? { text.contains(".") && !isRemote ? text : nil }
 }

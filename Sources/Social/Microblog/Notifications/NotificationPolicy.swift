@@ -18,9 +18,9 @@ package struct NotificationPolicy: Equatable, Sendable {
         case notFollowers = "not_followers"
         /// People whose account was less than 30 days old.
         case newAccounts = "new_accounts"
-        /// People who write a direct post that does not answer the user.
+        /// People who write a direct post that does not reply to the user.
         case privateMentions = "private_mentions"
-        /// People elsewhere whom an admin limits. If the user decides nothing, their notifications are held back.
+        /// Remote users whom an admin limits. If the user decides nothing, their notifications are held back.
         case limitedAccounts = "limited_accounts"
     }
 
@@ -65,7 +65,7 @@ extension BlogIndex.State {
         if follow.map({ time < $0 + Self.newFollower }) ?? true { about.append(.notFollowers) }
         if person.following[from.name] == nil {
             about.append(.notFollowing)
-            // Nobody here knows since when somebody elsewhere has their account.
+            // The age of a remote account is unknown.
             if from.remote == nil, time < clock.time(of: from.id) + Self.newAccount { about.append(.newAccounts) }
             if let post = notification.post, notification.kind == .mention, limited[post]?.visibility == .direct,
                 claims(of: post)?.parent?.author != person.name

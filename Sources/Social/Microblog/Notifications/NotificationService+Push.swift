@@ -100,7 +100,7 @@ extension NotificationService {
         }
     }
 
-    /// Why no more notifications of this user can be postponed; nil if there is room.
+    /// Why no more notifications of this user can be postponed; nil if the limit is not reached.
     package func problem(postponingFor user: AccountName) async throws -> String? {
         let limits: [(AccountName?, Int)] = [
             (nil, BlogLimits.postponedPushes), (user, BlogLimits.postponedPushesPerPerson),

@@ -7,7 +7,7 @@ package struct AttachedPicture: Hashable, Sendable, Identifiable {
     package var description: String
     package var width: Int
     package var height: Int
-    /// The address of a picture on another server. It counts only in posts by people there.
+    /// The address of a remote picture. It counts only in posts by remote users.
     var url: String?
 
     package init(id: TupleID, description: String, width: Int, height: Int) {
@@ -30,7 +30,7 @@ package struct AttachedPicture: Hashable, Sendable, Identifiable {
     }
 }
 
-/// The descriptions of a profile's pictures; empty if there is none.
+/// The descriptions of the avatar and header; empty if there is none.
 package struct ProfileDescriptions: Equatable, Sendable {
     package var avatar = ""
     package var header = ""

@@ -1,6 +1,7 @@
 import Localization
 
-/// The point of a picture that stays visible if there is no room for all of it: from -1 (left, bottom) to 1 (right, top), with 0 in the middle.
+/// The point of a picture that stays visible if it is cropped: from -1 (left, bottom) to 1 (right, top), with 0 in the
+/// middle.
 package struct PictureFocus: Equatable, Sendable {
     package var x: Double
     package var y: Double

@@ -2,8 +2,8 @@ import Blobs
 import Pictures
 import TupleSpace
 
-/// Avatars and headers that earlier releases stored without libvips. Some are photos of several megabytes, which apps load for each face. One server
-/// makes them smaller, one after the other. Their ids and addresses stay.
+/// Avatars and headers that earlier releases stored without libvips. Some are photos of several megabytes, which apps
+/// load for each post. One server makes them smaller, one after the other. Their ids and addresses stay.
 extension PictureService {
     /// If the server with the work dies, another one can take it over after this time.
     private static let lease = Duration.seconds(600)

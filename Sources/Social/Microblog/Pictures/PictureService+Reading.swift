@@ -27,7 +27,7 @@ package struct FoundPicture: Sendable {
 }
 
 extension PictureService {
-    // MARK: - Who sees it
+    // MARK: - Who may see a picture
 
     /// A picture as a page or a client shows it.
     package func shown(_ image: AttachedPicture, of owner: AccountName, for reader: AccountName?) -> ShownPicture {

@@ -1,9 +1,9 @@
 import Blobs
 import Localization
 
-// All servers store all pictures, so the smallest disk must have room for them. No user may have more than there is room left for all others: a
-// single user gets up to half of the space, and the next one still finds room. The last part is for moderators and admins, who must be able to post
-// and clean up.
+// All servers store all pictures, so they must fit on the smallest disk. No user may have more than the free space that
+// is left for all others: a single user gets up to half of the space, and the next one can still upload. The last part
+// is for moderators and admins, who must be able to post and clean up.
 extension PictureService {
     /// The number of bytes that are left for users' pictures; nil if no server has measured it yet.
     package var pictureRoom: UInt64? { blobs.room.map { $0 - min($0, BlogLimits.pictureBytesForStaff) } }

@@ -78,7 +78,8 @@ package final class UploadSpace: Sendable {
         return Request(self, name)
     }
 
-    /// Checks the free space on the disk. This happens when a file arrives, and not before: most forms contain only text, for which there is room.
+    /// Checks the free space on the disk. This happens when a file arrives, and not before: most forms contain only
+    /// text, which needs no disk space.
     private func checkDisk() throws(BlogError) {
         var disk = statvfs()
         if statvfs(directory, &disk) == 0, UInt64(disk.f_bavail) * UInt64(disk.f_frsize) < limits.bytesLeftFree {

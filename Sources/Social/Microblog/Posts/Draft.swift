@@ -3,8 +3,8 @@ import TupleSpace
 /// A post as its author sends it.
 package struct Draft: Equatable, Sendable {
     package var message: String
-    /// If nil, the topic is the first `#word` of the message, or else that of the answered post, or else `general`. Answers to posts in a private
-    /// topic stay in that topic.
+    /// If nil, the topic is the first `#word` of the message, or else that of the parent post, or else `general`.
+    /// Replies to posts in a private topic stay in that topic.
     package var topic: String?
     package var answers: TupleID?
     package var visibility = Visibility.public
@@ -19,7 +19,7 @@ package struct Draft: Equatable, Sendable {
         (self.message, self.topic, self.answers) = (message, topic, answers)
     }
 
-    /// This draft, and what remains of it if the answered post, the quoted post or both are gone.
+    /// This draft, and what remains of it if the parent post, the quoted post or both are gone.
     var remainders: [Draft] {
         var drafts = [self]
         if answers != nil {

@@ -6,17 +6,19 @@ struct LimitedPost: Hashable, Sendable {
     /// The id of the tuple. The post has another id if it was imported, or was in `blog` before.
     var tuple: TupleID
     var visibility = Visibility.public
-    /// The users whom the post named when it was written, and who had an account. People elsewhere have their full names here.
+    /// The users whom the post named when it was written, and who had an account. Remote users have their full names
+    /// here.
     var audience: [AccountName] = []
-    /// Whether a post for followers also goes to followers at other servers. Its author approved each follower when it was written.
+    /// Whether a post for followers also goes to followers at other instances. Its author approved each follower when
+    /// it was written.
     var isShared = false
     var details = PostDetails()
-    /// Whether the post was written elsewhere, and imported here.
+    /// True for imported or fetched posts, which notify nobody.
     var isBackfilled = false
-    /// Nil unless a person on another server wrote the post.
+    /// Nil unless the post is remote.
     var remote: RemoteOrigin?
 
-    /// The audience without people elsewhere. They may not exist, so the index must not keep anything about them.
+    /// The audience without remote users. They may not exist, so the index must not keep anything about them.
     var localAudience: [AccountName] { audience.filter { !$0.isRemote } }
 
     /// The value of the id field if the post has the id of its tuple.
@@ -54,7 +56,7 @@ extension Post {
         self.limited = limited
     }
 
-    /// Whether the post was imported. If so, it is not news, and notifies nobody.
+    /// Whether the post was imported or fetched. If so, it notifies nobody.
     var isBackfilled: Bool { limited?.isBackfilled ?? false }
 
     /// The space of the post's tuple.

@@ -9,7 +9,7 @@ package enum MessagePart: Equatable, Sendable {
     case hashtag(Substring)
     /// `@name`: the name. There may be no such user.
     case mention(Substring)
-    /// `@name@host`: a user of another site.
+    /// `@name@host`: a user of another instance.
     case handle(name: Substring, host: Substring)
     /// An address that begins with `http://` or `https://`.
     case link(Substring)
@@ -116,7 +116,7 @@ extension MessagePart {
 
     private static func name(_ text: Substring) -> MessagePart? {
         func isOfName(_ byte: UInt8) -> Bool { byte == UInt8(ascii: "_") || Unicode.Scalar(byte).isASCIIWord }
-        // Names at other sites can have dots and hyphens, too.
+        // Names at other instances can have dots and hyphens, too.
         let long = Substring(
             text.utf8.prefix { isOfName($0) || $0 == UInt8(ascii: ".") || $0 == UInt8(ascii: "-") })
         let behind = text[long.endIndex...].unicodeScalars

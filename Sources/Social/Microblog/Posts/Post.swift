@@ -30,7 +30,7 @@ package struct Post: Hashable, Sendable, Identifiable {
 
     /// False for a post that was in another tuple before.
     package var isNew: Bool {
-        // A post from elsewhere that arrived after its answers has an id below theirs, and not that of its tuple.
+        // A remote post that arrived after its replies has an id below theirs, and not that of its tuple.
         limited.map { $0.tuple == id || $0.remote != nil && !$0.isBackfilled } ?? true
     }
 

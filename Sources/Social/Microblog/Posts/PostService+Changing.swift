@@ -52,10 +52,10 @@ extension PostService {
         try await pictures.show([], insteadOf: left.filter { !shown.contains($0) }, by: user.name)
     }
 
-    /// The people who may read a post that is not for everybody, after an edit. Whoever could read it still can.
+    /// The people who may read a post that is not for everybody, after an edit. Everybody who could read it still can.
     private func audience(of post: Post, saying message: String) -> [AccountName] {
         let audience = post.limited?.audience ?? []
-        // Nobody has found the people elsewhere who are unknown here, so a wrong name can be corrected.
+        // Drop the remote names that were never resolved, so that a wrong name can be corrected.
         let former = index.read { state in
             audience.filter { !$0.isRemote || state.federation.account(named: $0) != nil }
         }

@@ -5,7 +5,8 @@ import TupleSpace
 /// The deletion of posts. Somebody who deletes a post on a page can undo that for five minutes. Until then, a tuple that only servers read keeps the
 /// post. It expires by itself.
 extension PostService {
-    /// Likes, answers and edits stay a little longer than the deleted post, so that it is restored with all of them or not at all.
+    /// Likes, replies and edits stay a little longer than the deleted post, so that it is restored with all of them or
+    /// not at all.
     private var whatIsSaidMilliseconds: UInt64 { undoMilliseconds * 3 / 2 }
 
     /// The author may delete a post, and so may a moderator who may suspend the author. An application deletes only posts of its own user.
@@ -105,7 +106,7 @@ extension PostService {
         try await deleted(id, by: user) != nil
     }
 
-    /// Restores a post under its old id, with its likes, answers and edits.
+    /// Restores a post under its old id, with its likes, replies and edits.
     package func restore(_ id: TupleID, as user: SignedInUser) async throws {
         let isGone = BlogError(
             .notFound, "This post cannot be restored any more: you have five minutes to undo a deletion.")
@@ -117,7 +118,7 @@ extension PostService {
             .write(fields, to: BlogSpaces.limited),
         ]
         if author != user.name { steps.append(.auditEntry("restore", user.name, author, "\(id)")) }
-        // Renew the pictures, likes and answers first. If the server crashes here, the user can try again.
+        // Renew the pictures, likes and replies first. If the server crashes here, the user can try again.
         let images = kept[4].entries.map { PostDetails($0).images.map(\.id) } ?? []
         try await pictures.show(images, by: author)
         for (template, space) in Self.facts(of: id) { try await renew(template, space, lease: .forever) }
@@ -127,7 +128,8 @@ extension PostService {
                     for: user, atLeast: author == user.name ? .user : .moderator, steps,
                     federating: .restore(id, by: author)))
         } catch {
-            // Let the pictures, likes and answers expire after all, unless a second click has already restored the post.
+            // Let the pictures, likes and replies expire after all, unless a second click has already restored the
+            // post.
             let there = try await server.read(
                 LimitedPost.template(called: id), from: BlogSpaces.limited, timeout: .none, consistency: .linearizable)
             if there.tuple == nil {
@@ -150,7 +152,8 @@ extension PostService {
         ).tuple?.tuple.fields
     }
 
-    /// Likes, answers, edits and the like. They are shown nowhere without their post, so an interrupted deletion does no harm.
+    /// Likes, replies, edits and the like. They are shown nowhere without their post, so an interrupted deletion does
+    /// no harm.
     private static func facts(of id: TupleID) -> [(template: Template, space: String)] {
         let id = TemplateField.literal(.id(id.rawValue))
         return [

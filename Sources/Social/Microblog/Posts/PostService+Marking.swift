@@ -2,7 +2,7 @@ import Federation
 import Localization
 import TupleSpace
 
-/// What users can do with posts of others, besides answering them.
+/// The actions that users can take on the posts of others, besides replying.
 package enum Mark: Sendable {
     case favourite, boost, bookmark
 }
@@ -22,7 +22,7 @@ extension PostService {
             case .boost: .boost(by: user.name, post: id.rawValue, author: post.user)
             case .bookmark: .bookmark(by: user.name, post: id.rawValue)
             }
-        // A mark of a post from elsewhere ends after the post, which expires.
+        // The like, boost or bookmark of a remote post expires after the post does.
         if isSet { await database.keep(id, withThread: false) }
         let lease =
             post.limited?.remote == nil

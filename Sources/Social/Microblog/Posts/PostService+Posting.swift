@@ -35,7 +35,7 @@ extension PostService {
         return try await timelines.withQuotes([status], for: user.name).first ?? status
     }
 
-    /// Checks a draft, and makes a post without an id of it. The answered post and the checked draft are returned, too.
+    /// Checks a draft, and makes a post without an id of it. The parent post and the checked draft are returned, too.
     func prepare(_ draft: Draft, as user: SignedInUser) async throws -> (post: Post, parent: Post?, draft: Draft) {
         guard index.isReady else { throw BlogError.reading }
         var parent: Post?
@@ -70,8 +70,9 @@ extension PostService {
         return (post, parent, draft)
     }
 
-    /// Whether a reply for the user's followers must be a direct one. Followers-only posts stay here if their author does not approve followers. So a
-    /// person on another server would never get the reply. Apps choose this visibility for replies to followers-only posts.
+    /// Whether a reply for the user's followers must be a direct one. Followers-only posts stay on this instance if
+    /// their author does not approve followers. So a remote user would never get the reply. Apps choose this visibility
+    /// for replies to followers-only posts.
     private func isOnlyForItsAuthor(answerTo parent: Post, by user: SignedInUser) -> Bool {
         parent.user.isRemote && parent.visibility.isClosed
             && index.read { $0.federation.isOn && !$0.requests.approves(user.name) }
@@ -81,7 +82,7 @@ extension PostService {
     private func answered(_ id: TupleID, by user: SignedInUser) async throws -> Post {
         // Another server may have just written it.
         if !index.read({ $0.isPresent(id.rawValue) }) { try await database.catchUp(.linearizable) }
-        // Apps may answer a boost by its own id. The answer belongs to the boosted post.
+        // Apps may reply to a boost by its own id. The reply belongs to the boosted post.
         let post = index.read { $0.boosts[id.rawValue]?.post }.map(TupleID.init) ?? id
         guard let parent = try await timelines.posts([post], for: user.name).first ?? nil else {
             throw BlogError(.notFound, "The post that this replies to does not exist.")
@@ -89,8 +90,10 @@ extension PostService {
         return parent
     }
 
-    /// The readers of a post whose app names none. Usually, the user has chosen them. But the answer to a private message must not become public.
-    /// - Throws: `notFound` if this server does not know the answered post. It may be a private message that was written a moment ago.
+    /// The readers of a post whose app names none. Usually, the user has chosen them. But the reply to a private
+    /// message must not become public.
+    /// - Throws: `notFound` if this server does not know the parent post. It may be a private message that was written
+    ///   a moment ago.
     package func usualVisibility(answering id: TupleID?, as user: SignedInUser) async throws -> Visibility {
         guard index.isReady else { throw BlogError.reading }
         if let id, try await answered(id, by: user).visibility == .direct { return .direct }
@@ -119,10 +122,11 @@ extension PostService {
             if draft.topic == nil, word == nil, !isPrivate, let parent,
                 state.topicRights[TopicTable.key(parent.topic)]?.mayPost(user) == false
             {
-                // Everybody may answer a post in a restricted topic, but the answer does not appear there.
+                // Everybody may reply to a post in a restricted topic, but the reply does not appear there.
                 return Post.noTopic
             }
-            // The topic is often a word of the answered post. Do not reveal it if that post is not for everybody: the answer may have other readers.
+            // The topic is often a word of the parent post. Do not reveal it if that post is not for everybody: the
+            // reply may have other readers.
             let inherited = isPrivate || parent?.visibility.isClosed != true ? parent?.topic : nil
             // Topic names ignore case, because phones capitalize words. `News` has the same access rights as `news`.
             return state.ownName(ofTopic: draft.topic ?? word ?? inherited ?? Post.noTopic)
@@ -143,8 +147,8 @@ extension PostService {
         limited.isBackfilled = draft.written != nil
         // A name in an imported post may belong to somebody else here.
         if draft.visibility.isClosed, !limited.isBackfilled {
-            // The author of the answered post may read the answer, even if it does not mention them.
-            // The same is true for the author of the quoted post.
+            // The author of the parent post may read the reply, even if it does not mention them. The same is true for
+            // the author of the quoted post.
             let quoted = draft.quoted.flatMap { quoted in index.read { $0.author(ofPost: quoted.post.rawValue) } }
             let names = mentioned(in: message) + [parent?.user, quoted].compactMap { $0 }
             limited.audience = Array(Set(names)).sorted()
@@ -152,7 +156,7 @@ extension PostService {
         return limited
     }
 
-    /// The people here whom a message mentions, and those elsewhere by their full names. Nobody here needs to know these yet.
+    /// The local users whom a message mentions, and remote users by their full names. These need not be known yet.
     func mentioned(in message: String) -> [AccountName] {
         index.read { state in
             MessagePart.parts(of: message).compactMap { part in
@@ -208,7 +212,7 @@ extension PostService {
         _ post: Post, of draft: Draft, from written: UInt64, answering parent: Post?, _ rights: [Transaction.Step],
         _ showing: [Transaction.Step], as user: SignedInUser
     ) async throws -> TupleID {
-        // An answer must be later than its post, but many services give times in whole seconds.
+        // A reply must be later than its parent, but many services give times in whole seconds.
         let earliest = parent.map { clock.time(of: $0.id) + 1 } ?? 0
         let time = clock.firstID(at: min(max(written, earliest), clock.now)).rawValue
         var hash = StableHash()

@@ -27,12 +27,12 @@ extension PostService {
     }
 
     /// Checks the post that a draft quotes, and adapts the draft to it.
-    /// - parent: the answered post.
+    /// - parent: the parent post.
     func checkQuote(in draft: inout Draft, answering parent: Post?, as user: SignedInUser) async throws {
         guard let address = draft.quoted else { return }
         let (id, author, post) = try await quotable(address.post, by: user).original
         draft.quoted?.post = id
-        // Whoever can read the quote should be able to read the quoted post.
+        // Everybody who can read the quote should be able to read the quoted post.
         if post.visibility == .private, !draft.visibility.isClosed { draft.visibility = .private }
         guard draft.visibility == .direct, author.name != user.name, parent?.user != author.name,
             !mentioned(in: draft.message).contains(author.name)
@@ -40,8 +40,9 @@ extension PostService {
         throw BlogError(.invalid, "Mention @\(author.name) to quote them in a post for mentioned people only.")
     }
 
-    /// Asks the whole cluster whether the user may quote a post. This server may not have learnt yet that its author changed that, or blocked the
-    /// user. What changes after this check comes too late for this quote, but the author can still withdraw the post.
+    /// Asks the whole cluster whether the user may quote a post. This server may not have learnt yet that its author
+    /// changed that, or blocked the user. A change after this check comes too late for this quote, but the author can
+    /// still withdraw the post.
     func confirmQuote(of post: TupleID, by user: SignedInUser) async throws {
         let (author, policy) = index.read { state in
             (state.author(ofPost: post.rawValue), state.claims(of: post.rawValue)?.quotePolicy ?? .everybody)
@@ -70,7 +71,7 @@ extension PostService {
         return Template(fact.fields.dropLast().map { .literal($0) } + [.any])
     }
 
-    // MARK: - What authors decide
+    // MARK: - Decisions of the quoted author
 
     /// Changes who may quote a post from now on. Existing quotes stay.
     package func setQuotePolicy(_ policy: QuotePolicy, of id: TupleID, as user: SignedInUser) async throws {
@@ -96,7 +97,7 @@ extension PostService {
         }
         guard let known, quoted.map({ $0.rawValue == known }) ?? true else { throw BlogError.noRecord }
         guard author == user.name else {
-            // Whoever may not read the quote must not learn that it exists.
+            // A user who may not read the quote must not learn that it exists.
             guard index.read({ $0.canRead(user.name)(quote.rawValue) }) else { throw BlogError.noRecord }
             throw BlogError(.notAllowed, "Only the author of the quoted post can withdraw it.")
         }

@@ -9,7 +9,8 @@ extension PostService {
         _ draft: Draft, at time: UInt64, as user: SignedInUser, key: IdempotencyKey? = nil
     ) async throws -> ScheduledPost {
         var draft = draft
-        // Fix the topic now. If the answered post is deleted before the time comes, the topic could be another one, which more people can read.
+        // Fix the topic now. If the parent post is deleted before the time comes, the topic could be another one, which
+        // more people can read.
         draft.topic = try await prepare(draft, as: user).post.topic
         // The change of `time` moves the end of the poll, so that it will be open as long as it would be now.
         var later = ScheduledPost(by: user.name, draft, at: clock.now)
@@ -99,7 +100,7 @@ extension PostService {
     private func post(scheduled id: TupleID, at now: UInt64) async -> Bool {
         do {
             guard let later = index.read({ $0.scheduled(id.rawValue) }) else { return false }
-            // A post that was refused, or for which no server was running, is no news weeks later. It stays in its author's list, too.
+            // Do not publish a scheduled post that is more than a day overdue. It stays in its author's list, too.
             guard now - min(now, later.time) < BlogLimits.latestPostMilliseconds else { return false }
             guard let account = try await database.currentAccount(later.by) else {
                 _ = try await server.take(id, from: BlogSpaces.own)
@@ -142,7 +143,7 @@ extension PostService {
             do {
                 return try await publish(draft, as: user, authorizedBy: taken)
             } catch let problem as BlogError where problem.kind == .notFound {
-                // The answered or the quoted post is gone, so publish this one without it.
+                // The parent or the quoted post is gone, so publish this one without it.
                 lost = problem
             }
         }

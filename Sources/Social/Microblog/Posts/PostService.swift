@@ -1,4 +1,4 @@
-/// What users do with posts: write, schedule, change, delete and mark them, and vote in their polls.
+/// Writes, schedules, edits, deletes, likes, boosts and bookmarks posts, and votes in their polls.
 package struct PostService: BlogService {
     let database: BlogDatabase
     let pictures: PictureService

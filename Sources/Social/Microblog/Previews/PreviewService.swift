@@ -111,7 +111,8 @@ package struct PreviewService: BlogService {
             if index.isCurrent {
                 isDone = await log.attempt(to: "prune link previews") { try await prune(at: clock.now) } != nil
             }
-            // Such a preview only takes room, so once an hour is enough. A server that has just started may still wait for its index or for a leader.
+            // Such a preview only takes space, so once an hour is enough. A server that has just started may still wait
+            // for its index or for a leader.
             await Task.pause(for: isDone ? .seconds(3_600) : .seconds(5))
         }
     }

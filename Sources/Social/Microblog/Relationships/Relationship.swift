@@ -9,7 +9,7 @@ package struct Relationship: Equatable, Sendable {
     package var hasAsked = false
     /// Whether the other person waits for the user.
     package var isAsked = false
-    /// Whether the user blocks the other person's whole server.
+    /// Whether the user blocks the other person's whole instance.
     package var isBlockingHost = false
     package var isMuting = false
     package var isBlocking = false

@@ -51,7 +51,7 @@ extension RelationshipService {
         for name in people { try checkCanCollect(name, for: user) }
         var transaction = BlogTransaction(as: user, federating: .nothing)
         let written = transaction.add(collection.record(by: user.name).written)
-        // Older servers have room for few steps. The people beyond them follow.
+        // Older servers accept only few steps. The people beyond them follow.
         let first = people.prefix(Limits.fewSteps - 1)
         let kind = PersonalRecord.Kind.collected
         for name in first {
@@ -94,7 +94,7 @@ extension RelationshipService {
         }
         let (new, space) = (entry(of: name), PersonalRecord.Kind.collected.space)
         var transaction = BlogTransaction(as: user, federating: .nothing)
-        // Somebody whom the collection no longer shows makes room first.
+        // First remove somebody whom the collection no longer shows, to stay within the limit.
         if known.count >= BlogLimits.collectedPeople, let hidden = known.keys.filter({ shown[$0] == nil }).min() {
             transaction.add(.takeIfAny(space: space, .init(entry(of: hidden).template)))
         }

@@ -69,7 +69,7 @@ extension RelationshipService {
     /// Removes a follower, without blocking them.
     package func removeFollower(_ name: AccountName, as user: SignedInUser) async throws {
         let follow = Fact.follow(by: name, user.name)
-        // Somebody who follows again needs a new answer.
+        // Somebody who follows again needs a new approval.
         let approval = PersonalRecord(.approvedFollower, by: user.name, [.name(name)])
         // The tuple belongs to the other person, so the server takes it.
         var transaction = BlogTransaction(for: user)

@@ -64,7 +64,8 @@ extension RelationshipService {
         try await database.set(.follow(by: user.name, name), true, as: user, with: settings ?? [])
     }
 
-    /// Asks somebody elsewhere. The server writes this for the user: an imported list may have more people than the acts that users may write.
+    /// Asks a remote user. The server writes this for the user: an imported list may have more people than the outbox
+    /// entries that users may write.
     private func follow(
         remote name: AccountName, _ settings: [Transaction.Step], as user: SignedInUser
     ) async throws {

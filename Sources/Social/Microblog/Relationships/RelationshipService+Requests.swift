@@ -4,7 +4,7 @@ import TupleSpace
 
 /// People who want to follow somebody who approves each follower.
 extension RelationshipService {
-    /// The people who wait for a user's answer, newest first.
+    /// The people who wait for a user's approval, newest first.
     package func requests(to name: AccountName, _ page: StatusPage) -> AccountList {
         timelines.accounts(page, where: { $0.isSeen(by: name) }) { $0.requests.waiting[name] }
     }
@@ -69,7 +69,7 @@ extension RelationshipService {
     }
 }
 
-/// Servers whose people a user does not want to see.
+/// Instances whose people a user does not want to see.
 extension RelationshipService {
     package func block(host: String, _ isSet: Bool, as user: SignedInUser) async throws {
         let host = Self.plain(host)

@@ -3,11 +3,12 @@ import TupleSpace
 
 /// A list of people whom a user follows, with a timeline of its own. Kept as `("list", owner, title, map)`. Its id is that of the tuple.
 package struct UserList: Equatable, Sendable, Identifiable {
-    /// The answers by members that the list shows, by whom they answer. It always shows their answers to themselves and to the list's owner.
+    /// The replies by members that the list shows, by the author of their parent. It always shows their replies to
+    /// themselves and to the list's owner.
     package enum Replies: String, Sendable, CaseIterable {
-        /// Answers to anybody whom the owner follows.
+        /// Replies to anybody whom the owner follows.
         case followed
-        /// Answers to members of the list.
+        /// Replies to members of the list.
         case list
         case nobody = "none"
     }

@@ -142,7 +142,7 @@ extension LatestState {
         sessions = index.accounts.sessions
         accounts = index.accounts.byKey.merging(index.accounts.deleted, uniquingKeysWith: { active, _ in active })
             .mapValues { Standing(role: $0.role, standing: $0.standing) }
-        // Posts from other servers expire by themselves. A restore must not take that for deletions.
+        // Posts from other instances expire by themselves. A restore must not take that for deletions.
         let remote = index.federation.posts
         posts = remote.isEmpty ? index.posts.ids : index.posts.ids.filter { remote[$0] == nil }
     }

@@ -33,7 +33,7 @@ package struct RestoreService: BlogService {
             // If the position cannot be read, `latestState` fails, too, and that is logged.
             let now = (index.revision as UInt64?, isLast ? nil : (try? await index.position(of: server, .local)))
             guard index.isComplete, now != known, let secret = database.knownSecret else { continue }
-            // A server that stops may not answer any more. Then only the index has news.
+            // A server that stops may not answer any more. Then only the index has newer data.
             var current = last
             if !isLast { current = await log.attempt(to: "read the latest state") { try await latestState() } }
             guard var latest = current else { continue }
@@ -42,7 +42,7 @@ package struct RestoreService: BlogService {
                 index.read { latest.update(from: $0) }
             }
             known = now
-            // A later time alone is no news.
+            // A later time alone is not a change.
             last?.time = latest.time
             guard latest != last else { continue }
             last = latest
@@ -152,7 +152,8 @@ package struct RestoreService: BlogService {
         return Set(stored.filter { clock.time(of: $0.id) >= time }.compactMap { $0.tuple.fields[0].text })
     }
 
-    /// The deeds that an earlier attempt listed before it failed. Those of an earlier restore go, because the backup contained them.
+    /// The undone actions that an earlier attempt listed before it failed. Those of an earlier restore go, because the
+    /// backup contained them.
     private func actionsOfEarlierAttempt(_ time: UInt64) async throws -> [UndoneAction] {
         var known: [UndoneAction] = []
         for action in try await undoneActions() {
@@ -203,7 +204,8 @@ package struct RestoreService: BlogService {
         }
     }
 
-    /// Shuts out at once whom the restore let in again, such as the thief of a phone. Admins may look at the list only days later.
+    /// Locks out at once anybody whom the restore let in again, such as the thief of a phone. Admins may look at the
+    /// list only days later.
     private func enforce(_ action: UndoneAction) async throws {
         // Somebody must be left who can look at it.
         let isLastAdmin = accounts.admins.map(\.name) == [action.name]
@@ -235,7 +237,7 @@ package struct RestoreService: BlogService {
 
     // MARK: - What the restore undid
 
-    /// The deeds that no admin has done again or dismissed yet.
+    /// The undone actions that no admin has done again or dismissed yet.
     package func undoneActions() async throws -> [UndoneAction] {
         let page = Page(limit: BlogLimits.undoneActions)
         return try await server.readAll(
@@ -243,7 +245,7 @@ package struct RestoreService: BlogService {
         ).tuples.compactMap(UndoneAction.init)
     }
 
-    /// Does a deed again, unless another admin was first.
+    /// Does an undone action again, unless another admin was first.
     package func doAgain(_ id: TupleID, by user: SignedInUser) async throws {
         guard user.role == .admin else { throw BlogError.needs(.admin) }
         let found = try await server.readAll(UndoneAction.template, from: BlogSpaces.settings, page: Page(only: id))
@@ -252,8 +254,8 @@ package struct RestoreService: BlogService {
         _ = try await server.take(action.id, from: BlogSpaces.settings)
     }
 
-    /// Does all deeds again that this admin can do, except that the admin stays signed in.
-    /// - Throws: the last problem. The deeds that had one are left.
+    /// Does all undone actions again that this admin can do, except that the admin stays signed in.
+    /// - Throws: the last problem. The actions that had one are left.
     package func doAllAgain(by user: SignedInUser) async throws {
         var problem: BlogError?
         for action in try await undoneActions() where action.session != user.session.digest {
@@ -262,7 +264,7 @@ package struct RestoreService: BlogService {
         if let problem { throw problem }
     }
 
-    /// Forgets all these deeds, so that everything stays as the backup had it.
+    /// Forgets all these undone actions, so that everything stays as the backup had it.
     package func dismissActions(by user: SignedInUser) async throws {
         guard user.role == .admin else { throw BlogError.needs(.admin) }
         try await database.takeAll(UndoneAction.template, BlogSpaces.settings)

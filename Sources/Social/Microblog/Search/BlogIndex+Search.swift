@@ -71,7 +71,7 @@ extension BlogIndex.State {
         }
     }
 
-    /// Whether a post answers or mentions somebody.
+    /// Whether a post replies to or mentions somebody.
     private func isMeant(_ id: UInt64, for name: AccountName) -> Bool {
         parent(of: id)?.author == name || mentions(of: id).contains(name)
     }

@@ -93,7 +93,7 @@ struct ConditionReader {
         }
     }
 
-    /// Somebody at another server keeps the full name, which nobody here has.
+    /// A remote user keeps the full name, which no local user has.
     private func person(_ value: String) -> AccountName { localName(value) ?? AccountName(value) }
 
     // MARK: - Times

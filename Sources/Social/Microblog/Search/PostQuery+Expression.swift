@@ -63,7 +63,7 @@ extension PostQuery.Condition {
     var isExact: Bool {
         switch self {
         case .words, .phrase, .language: true
-        // A reader may see an answer, but not the post that it answers.
+        // A reader may see a reply, but not its parent.
         case .trait(let trait): trait != .reply
         case .from, .to, .time, .topic, .library, .anywhere: false
         }

@@ -11,7 +11,7 @@ package struct PostQuery: Equatable, Sendable {
         case phrase(String)
         /// Posts by this person. `me` is the reader.
         case from(AccountName)
-        /// Posts that answer or mention this person.
+        /// Posts that reply to or mention this person.
         case to(AccountName)
         case trait(PostTrait)
         /// The first part of a language code, such as `pt` of `pt-BR`.
@@ -19,7 +19,7 @@ package struct PostQuery: Equatable, Sendable {
         /// Posts whose ids are between these two.
         case time(above: UInt64, below: UInt64)
         case topic(String)
-        /// Posts that the reader wrote, liked, boosted or bookmarked, or that answer or mention the reader.
+        /// Posts that the reader wrote, liked, boosted or bookmarked, or that reply to or mention the reader.
         case library
         case anywhere
     }
@@ -47,7 +47,7 @@ package struct PostQuery: Equatable, Sendable {
 
     /// - Parameters:
     ///   - clock: finds the posts of a day.
-    ///   - localName: the name of a person here, from `ann`, `@ann` or `ann@here.example`; nil for somebody at another server.
+    ///   - localName: the name of a local user, from `ann`, `@ann` or `ann@here.example`; nil for a remote user.
     package init(
         _ text: String, _ clock: ClusterClock = ClusterClock(),
         localName: @escaping (String) -> AccountName? = { AccountName($0) }

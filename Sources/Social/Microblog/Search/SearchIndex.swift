@@ -158,8 +158,9 @@ package final class SearchIndex: Sendable {
 
     /// Reads the tuples that are newer than all known ones, and the known posts that were edited since.
     private func catchUp(_ source: SearchSource, _ store: any TupleStore, _ index: BlogIndex) async throws {
-        // A search for newer ids misses imported posts, and those that were fetched from other servers. They are all limited posts, so all of these
-        // are read again. If there are many, that takes a while, but searches go on meanwhile.
+        // A search for newer ids misses imported posts, and those that were fetched from other instances. They are all
+        // limited posts, so all of these are read again. If there are many, that takes a while, but searches go on
+        // meanwhile.
         if source.space == BlogSpaces.limited { _ = try await write { try $0.run("DELETE FROM limited") } }
         let (newest, newestBefore) = try await write { database in
             let newest = try database.newest(of: source)

@@ -7,7 +7,7 @@ import TupleSpace
 /// - beside: the words of its warning and of its pictures' descriptions.
 /// - user: the author.
 /// - traits: a sign for each property, such as a link.
-/// - claimed: the same from the facts about a public post, and the author of the answered post.
+/// - claimed: the same from the facts about a public post, and the author of the parent post.
 ///
 /// Facts and posts arrive in any order. So the table `claims` keeps the facts, and either side completes the row.
 extension SQLiteDatabase {

@@ -3,7 +3,7 @@ import TupleSpace
 /// A public address that a server has, or had before the site moved to another domain name. Kept as `("public-address", map)` in the settings.
 struct ServedAddress: Equatable, Sendable {
     var server: String
-    /// Such as `https://starling.example`.
+    /// The address, such as `https://starling.example`.
     var address: String
 
     init(server: String, address: String) { (self.server, self.address) = (server, address) }

@@ -1,19 +1,21 @@
 import Foundation
 import TupleSpace
 
-/// Answers for a certificate authority, which checks that the host name belongs to whoever requests a certificate for it (RFC 8555, section 8.3).
+/// Responses to the challenges of a certificate authority, which checks that the requester of a certificate controls
+/// the host name (RFC 8555, section 8.3).
 ///
-/// A server that orders a certificate shares the answer with all others, because the authority may ask any of them. `starling acme answer` writes it
-/// to a file for its own server, and then requests it from that server, which shares it.
+/// A server that orders a certificate shares the response with all others, because the authority may ask any of them.
+/// `starling acme answer` writes it to a file for its own server, and then requests it from that server, which shares
+/// it.
 extension SiteService {
     private static let challenges = "acme-challenges"
     private static let closed = Policy(
         write: Rule([[.user(BlogSpaces.server)]]), read: Rule([[.user(BlogSpaces.server)]]),
         take: Rule([[.user(BlogSpaces.server)]]))
-    /// The time for which servers keep an answer. An authority asks within seconds.
+    /// The time for which servers keep a response. An authority asks within seconds.
     private static let answerMilliseconds: UInt64 = 3_600_000
 
-    /// The folder in which a server with this data directory looks for answers. Each file is named after its token.
+    /// The folder in which a server with this data directory looks for responses. Each file is named after its token.
     package static func challengeDirectory(inData data: String) -> String { "\(data)/acme-challenges" }
 
     /// Whether a token is a valid file name here: 1 to 128 characters of base64url.

@@ -16,7 +16,8 @@ package struct ConversationPage: Sendable {
     package var conversation: Conversation
     /// The oldest first.
     package var posts: [Status]
-    /// The first post of all. New posts answer it, so that the conversation stays whole if one of the others is deleted.
+    /// The first post of all. New posts reply to it, so that the conversation stays whole if one of the others is
+    /// deleted.
     package var first: TupleID
     /// Whether there are older posts.
     package var hasEarlier: Bool
@@ -148,11 +149,11 @@ extension BlogIndex.State {
         }
     }
 
-    /// The maximum number of answers to follow in the search for the root of one post.
+    /// The maximum number of replies to follow in the search for the root of one post.
     static let longestWalk = 20_000
 
-    /// The post that began a thread, as far as it is known. In a very long thread it is a post on the way, which stays the same for some thousand
-    /// answers.
+    /// The post that began a thread, as far as it is known. In a very long thread it is a post on the way, which stays
+    /// the same for some thousand replies.
     /// - roots: the roots of posts that were examined before.
     func root(of post: UInt64, _ roots: inout [UInt64: UInt64]) -> UInt64 {
         var (path, place) = ([post], post)

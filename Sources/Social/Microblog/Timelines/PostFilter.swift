@@ -142,7 +142,7 @@ extension PostFilter: ChangeableRecord {
     }
 }
 
-// MARK: - What it fits
+// MARK: - Matching
 
 /// A filter that matches a post, with the words and posts that match.
 package struct FilterMatch: Equatable, Sendable {

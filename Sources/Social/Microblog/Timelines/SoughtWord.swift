@@ -4,7 +4,7 @@
 struct SoughtWord: Equatable, Sendable {
     /// How a text must be read to find a word in it.
     struct Form: Hashable, Sendable {
-        /// What the capital I stands for: an i, unless the word has an ı.
+        /// The letter that the capital I stands for: an i, unless the word has an ı.
         fileprivate let capitalI: Unicode.Scalar
         /// Whether accents must be the same. In short words they make another word: *thé* is not *the*.
         fileprivate let hasAccents: Bool

@@ -84,7 +84,7 @@ private struct Tree: Sendable {
 
     /// Finds the shorter beginnings for all nodes. Call this once, after all words were added.
     mutating func connect() {
-        // Those of a node depend on nodes with fewer letters.
+        // The links of a node depend on those of nodes with fewer letters.
         for place in nodes.indices.sorted(by: { nodes[$0].depth < nodes[$1].depth }) where nodes[place].depth > 1 {
             let shorter = node(after: nodes[nodes[place].parent].shorter, nodes[place].letter)
             nodes[place].shorter = shorter

@@ -41,9 +41,10 @@ package struct PostContent: Equatable, Sendable {
     package var visibility = Visibility.public
     package var details = PostDetails()
     @Boxed package var poll: PollResults?
-    /// Nil unless a person on another server wrote the post.
+    /// Nil unless the post is remote.
     @Boxed package var remote: RemoteOrigin?
-    /// When the post was written, in milliseconds since 1970, if that differs much from the time in its id; nil for posts from here.
+    /// When the post was written, in milliseconds since 1970, if that differs much from the time in its id; nil for
+    /// local posts.
     package var written: UInt64?
     /// The images, with addresses that the reader can open.
     package var pictures: [ShownPicture] = []
@@ -52,7 +53,7 @@ package struct PostContent: Equatable, Sendable {
     /// Whether that preview may come within seconds.
     package var awaitsCard = false
     @Boxed package var parent: Parent?
-    /// Whether the answered post is gone, or hidden from the reader.
+    /// Whether the parent post is gone, or hidden from the reader.
     package var isParentGone = false
     /// The id of the last edit, which tells its time.
     package var edited: TupleID?
@@ -78,7 +79,7 @@ package struct PostContent: Equatable, Sendable {
     package var quotePolicy = QuotePolicy.everybody
     package var mayQuote = false
 
-    /// The answered post and its author.
+    /// The parent post and its author.
     package struct Parent: Equatable, Sendable {
         package var post: TupleID
         package var account: Account

@@ -12,7 +12,7 @@ extension TimelineService {
         return try ids(of: selection, page, for: reader).ids.count
     }
 
-    /// The number of answers below a post, in the whole thread, that others wrote after `newest`, up to one page.
+    /// The number of replies below a post, in the whole thread, that others wrote after `newest`, up to one page.
     package func countAnswers(to post: TupleID, newerThan newest: UInt64, for reader: AccountName?) async throws -> Int
     {
         let ids = index.read { $0.newAnswers(below: post.rawValue, after: newest, for: reader) }

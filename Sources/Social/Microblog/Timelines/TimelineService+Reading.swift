@@ -270,7 +270,7 @@ extension BlogIndex.State {
                 ? [] : details.images.map { shown($0, of: post.user, for: reader) }
         }
         (view.remote, view.written) = (post.limited?.remote, post.limited?.remote?.written)
-        // An answer from elsewhere has the address of the answered post, for the time when that is not here.
+        // A remote reply has the address of its parent, for the case that the parent is not stored.
         if let parent = claims?.parent, posts[parent.post] != nil { view.remote?.answers = nil }
         view.poll = view.details.poll.map { results(of: $0, in: post.id.rawValue, for: reader) }
         view.quotePolicy = quotePolicy(of: post.id.rawValue)

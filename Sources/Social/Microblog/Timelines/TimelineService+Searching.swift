@@ -69,8 +69,8 @@ extension TimelineService {
 
     // MARK: - People
 
-    /// Accounts whose user name, or a word of whose display name, begins with the text. People elsewhere are found by their full names, or if the
-    /// reader follows them.
+    /// Accounts whose user name, or a word of whose display name, begins with the text. Remote users are found by their
+    /// full names, or if the reader follows them.
     /// - Parameters:
     ///   - isFollowed: whether to return only people whom the reader follows.
     ///   - withBlocked: whether to return also people whom the reader blocks.

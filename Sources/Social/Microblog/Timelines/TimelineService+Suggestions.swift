@@ -66,7 +66,7 @@ extension TimelineService {
         }
     }
 
-    /// Those of the newest posts that most people liked, boosted or answered.
+    /// Those of the newest posts that most people liked, boosted or replied to.
     package func popular(limit: Int, offset: Int, for reader: AccountName?) async throws -> [Status] {
         guard index.isReady else { throw BlogError.reading }
         let ids = index.read { $0.popular(for: reader) }.dropFirst(offset).prefix(limit)

@@ -1,18 +1,19 @@
 import TupleSpace
 
-/// The part of a thread for which the page of a post has room.
+/// The part of a thread that fits on the page of a post.
 package struct PostThread: Sendable {
-    /// The posts that this one answers, directly or indirectly, the nearest last.
+    /// The ancestors of the post, the nearest last.
     package var above: [Status]
     /// The post that began the thread, if it is above the posts in `above`.
     package var first: TupleID?
-    /// The newest answers and the posts below them, in the order in which they were written.
+    /// The newest replies and the posts below them, in the order in which they were written.
     package var below: [Status]
-    /// Posts in `below` that have further answers. Their own pages show those.
+    /// Posts in `below` that have further replies. Their own pages show those.
     package var cut: Set<TupleID>
-    /// The next page has the answers before this one; nil if there are none.
+    /// The next page has the replies before this one; nil if there are none.
     package var earlier: TupleID?
-    /// The newest answer in any thread of which the reader may know. Only answers after this one are new to readers of the page.
+    /// The newest reply in any thread of which the reader may know. Only replies after this one are new to readers of
+    /// the page.
     package var newest: TupleID
 }
 
@@ -38,8 +39,9 @@ extension TimelineService {
     }
 
     /// - Parameters:
-    ///   - last: only answers before this one; nil for the newest.
-    ///   - former: `newest` of the page that the reader has. The answers that are new since then are added, wherever they are in the thread.
+    ///   - last: only replies before this one; nil for the newest.
+    ///   - former: `newest` of the page that the reader has. The replies that are new since then are added, wherever
+    ///     they are in the thread.
     ///   - limits: the maximum numbers of posts above and below.
     package func thread(
         around id: TupleID, before last: TupleID?, since former: TupleID? = nil,

@@ -30,7 +30,7 @@ package enum PostSelection: Sendable {
 }
 
 /// A page, newest first.
-/// - oldest, newest: the ids at which the pages before and after this one begin.
+/// `oldest` and `newest` are the ids at which the pages before and after this one begin.
 package struct StatusList: Sendable {
     package var statuses: [Status]
     package var oldest: UInt64?

@@ -130,7 +130,7 @@ struct PictureWork {
         return isAnimated ? drawing : nil
     }
 
-    /// A picture for a profile, cropped to the shape in which it is shown. It never moves.
+    /// An avatar or header, cropped to the shape in which it is shown. It never moves.
     private func portrait() throws(PictureError) -> ProcessedPicture {
         let (width, height) = request.use.size(from: self.width, self.height)
         let image = try thumbnail(width: width, height: height, fills: true)

@@ -111,7 +111,7 @@ struct JPEGBits {
         (place, buffer, left) = (place + 2, 0, 0)
     }
 
-    /// Loads as many bytes as there is room for, but nothing after the next marker.
+    /// Loads as many bytes as fit, but nothing after the next marker.
     private mutating func load() {
         while left <= 56, place < bytes.count {
             let byte = bytes[place]

@@ -9,14 +9,15 @@ import TupleJSON
 import TupleSpace
 import WebBasics
 
-/// Serves the documents of people and posts to other servers.
+/// Serves the documents of people and posts to other instances.
 extension FederationHTTP {
     /// Posts on one page of an outbox.
     private static let pageLimit = 20
-    /// Answers in the list of a post. Servers that want more of a long thread also ask for the answers to the answers.
+    /// The maximum number of replies in a post's collection. Instances that want more of a long thread also fetch the
+    /// replies to the replies.
     private static let answerLimit = 200
 
-    /// Serves documents at the URLs of people and posts to those who ask for them. Everybody else gets the page, as before.
+    /// Serves documents at the URLs of people and posts to clients that ask for them. All other clients get the page.
     package func addDocuments(to routes: inout Routes) {
         for path in ["/@:user", "/users/:user"] {
             routes.onDocument(at: path, if: Self.wantsDocument) { [self] in try await person($0) }
@@ -27,7 +28,8 @@ extension FederationHTTP {
     }
 
     func addCollections(to routes: inout Routes) {
-        // Everybody may have the site's own actor. Otherwise, two servers that check all signatures would wait for each other's key.
+        // Everybody may fetch the instance actor. Otherwise, two instances that check all signatures would wait for
+        // each other's key.
         routes.on(.get, "/actor", .discovery) { [self] _ in
             guard let site = try await documentSite(withPosts: false) else { throw Self.nothing }
             return Self.response(try await SiteDocuments(microblog: microblog, site: site).actor().json(at: site))
@@ -52,7 +54,7 @@ extension FederationHTTP {
 
     static let nothing = APIError(.notFound, "not-found", "there is no such document")
 
-    /// Whether a client prefers a document to a page. Some servers accept pages, too, but rather have documents.
+    /// Whether a client prefers a document to a page. Some instances accept pages, too, but prefer documents.
     @Sendable static func wantsDocument(accept: String) -> Bool {
         guard Documents.isWanted(accept: accept) else { return false }
         var (document, page) = (0.0, 0.0)
@@ -70,7 +72,7 @@ extension FederationHTTP {
 
     /// - withPosts: false for documents that others still need after federation was turned off.
     /// - Returns: nil if this site serves no documents.
-    /// - Throws: 503 if other servers must come back later.
+    /// - Throws: 503 if other instances must come back later.
     private func documentSite(withPosts: Bool) async throws -> SiteAddress? {
         switch await state() {
         case .off: return nil
@@ -80,8 +82,8 @@ extension FederationHTTP {
         }
     }
 
-    /// - Throws: 403 if the request is signed by a server that an admin blocks. If the site demands signatures, also 401 for a request without a
-    ///   valid one; otherwise, the signature itself is not checked.
+    /// - Throws: 403 if the request is signed by an instance that an admin blocks. If the site demands signatures, also
+    ///   401 for a request without a valid one; otherwise, the signature itself is not checked.
     private func checkSigner(_ context: RequestContext, at site: SiteAddress) async throws {
         let host = context.signingHost
         guard !microblog.federation.isBlocked(host: host) else {
@@ -101,7 +103,8 @@ extension FederationHTTP {
         }
     }
 
-    /// Makes a document at the URL of a page, which tells people of errors in HTML.
+    /// Makes a document at the URL of a page. Errors are returned as JSON here, because the page's route would show
+    /// them as HTML.
     /// - answer: returns nil if there is only a page.
     private func document(
         _ context: RequestContext, withPosts: Bool, _ answer: (SiteAddress) async throws -> Response?
@@ -132,7 +135,7 @@ extension FederationHTTP {
         guard let id = UInt64(context.parameter("id")).map(TupleID.init) else { return nil }
         return try await document(context, withPosts: true) { site in
             guard let status = try await microblog.outbox.publicPost(id, isSent: false) else {
-                // A post from elsewhere has its document there.
+                // The document of a remote post is served by its own instance.
                 if let uri = try await microblog.outbox.uri(of: id, at: site), site.target(of: uri) == nil {
                     return nil
                 }
@@ -143,7 +146,8 @@ extension FederationHTTP {
         }
     }
 
-    /// - Throws: 404 if nobody has this name or the account is suspended; 410 if the account was deleted. After 410, other servers forget the person.
+    /// - Throws: 404 if nobody has this name or the account is suspended; 410 if the account was deleted. After 410,
+    ///   other instances forget the actor.
     private func account(named name: AccountName) throws -> Account {
         if microblog.accounts.isDeleted(name) { throw APIError(.gone, "gone", "this account was deleted") }
         guard let account = microblog.accounts.account(named: name), account.standing == .active, !account.isStranger
@@ -169,7 +173,7 @@ extension FederationHTTP {
         let documents = SiteDocuments(microblog: microblog, site: site)
         var notes: [OutgoingNote] = []
         for status in list.statuses {
-            // `publicPost` decides which posts other servers may have.
+            // `publicPost` decides which posts other instances may have.
             guard let post = try await microblog.outbox.publicPost(status.id, isSent: false) else { continue }
             notes.append(try await documents.note(post))
         }
@@ -178,7 +182,7 @@ extension FederationHTTP {
         return Self.response(OutgoingCollection.page(id, of: outbox, notes, next: next, at: site))
     }
 
-    /// The public answers to a post, so that other servers can show the whole thread.
+    /// The public replies to a post, so that other instances can show the whole thread.
     private func replies(_ context: RequestContext) async throws -> Response {
         guard let site = try await documentSite(withPosts: true) else { throw Self.nothing }
         try await checkSigner(context, at: site)
@@ -198,7 +202,7 @@ extension FederationHTTP {
         return Self.response(OutgoingCollection.json(id(name.text, site), count: count))
     }
 
-    // MARK: - Answers
+    // MARK: - Responses
 
     /// - document: gets its context if it has none.
     static func response(_ document: JSON) -> Response {

@@ -3,15 +3,16 @@ import Microblog
 import Synchronization
 import TupleSpace
 
-/// Finds out who asks for documents, for sites that give them only to servers that they know.
+/// Finds out who asks for documents, for sites that require signed fetches (authorized fetch).
 ///
-/// Mostly, the other site's own actor signs these requests. Nobody here knows it, so it is kept in memory.
+/// Usually the other instance's instance actor signs these requests. It is not stored in the cluster, so it is kept in
+/// memory.
 final class KnownSigners: Sendable {
     private static let limit = 1_000
 
     private let microblog: Microblog
     private let client: FederationClient
-    /// By the ids of their keys.
+    /// The signers by the ids of their keys.
     private let signers = Mutex<[String: RemotePerson]>([:])
 
     init(microblog: Microblog, client: FederationClient) { (self.microblog, self.client) = (microblog, client) }

@@ -5,7 +5,8 @@ import MicroblogHTTP
 import TupleSpace
 import WebBasics
 
-/// Describes people and posts of this site for other servers. Documents that are served and those that are sent are made here, so they cannot differ.
+/// Describes local users and posts for other instances. Documents that are served and those that are delivered are both
+/// made here, so they cannot differ.
 struct SiteDocuments: Sendable {
     let microblog: Microblog
     let site: SiteAddress
@@ -15,7 +16,7 @@ struct SiteDocuments: Sendable {
 
     // MARK: - People
 
-    /// The site's own actor.
+    /// The instance actor.
     func actor() async throws -> OutgoingPerson { OutgoingPerson(name: nil, key: try await publicKey()) }
 
     func person(_ account: Account) async throws -> OutgoingPerson {
@@ -77,7 +78,7 @@ struct SiteDocuments: Sendable {
         var people = post.mentioned
         if let parent = post.parent, !post.isParentGone {
             note.inReplyTo = try await microblog.outbox.uri(of: parent.post, at: site)
-            // Other servers notify only the people who are mentioned.
+            // Other instances notify only the people who are mentioned.
             people.append(parent.account)
         }
         if quotedPage != nil, let quoted = post.quote.flatMap({ microblog.accounts.account(named: $0.author) }) {
@@ -98,7 +99,7 @@ struct SiteDocuments: Sendable {
     }
 
     private func mentions(of people: [Account]) -> [OutgoingNote.Mention] {
-        // Somebody may be mentioned in an answer to them.
+        // Somebody may be mentioned in a reply to them.
         var ids: Set<String> = []
         return people.map { account in
             account.remote.map { .init(id: $0.id, name: $0.name) }
@@ -106,13 +107,13 @@ struct SiteDocuments: Sendable {
         }.filter { ids.insert($0.id).inserted }
     }
 
-    // MARK: - Acts
+    // MARK: - Activities
 
     /// - Returns: nil if there is nothing to send any more. For example, the post was deleted, or its author closed it.
     func activity(for entry: OutboxEntry) async throws -> OutgoingActivity? {
         switch entry.action {
         case .post, .edit:
-            // Programs may write acts about posts of others.
+            // Programs may write outbox entries about the posts of other users.
             guard let status = try await microblog.outbox.publicPost(TupleID(entry.object), isSent: true),
                 status.original.account.name.text == entry.person
             else { return nil }
@@ -141,15 +142,15 @@ struct SiteDocuments: Sendable {
         }
     }
 
-    /// A like or boost, or its end.
+    /// A like or boost, or its undoing.
     private func mark(_ entry: OutboxEntry) async throws -> OutgoingActivity? {
         let uri = try await microblog.outbox.uri(of: TupleID(entry.post), at: site) ?? site.post(entry.post)
         guard let post = federation.post(uri: uri) else {
-            // The post is gone, but others still show the boost. They know it by its own id.
+            // The post is gone, but other instances still show the boost. They know it by its own id.
             return [.undoBoost, .undoLike].contains(entry.action) ? OutgoingActivity(entry, .id(uri)) : nil
         }
         let author = AccountName(post.author)
-        // Only its author learns of a like, and knows the post already.
+        // A like goes only to the post's author, who knows the post already.
         guard post.isForAll || author.isRemote && [.like, .undoLike].contains(entry.action) else { return nil }
         let id = author.isRemote ? federation.person(author)?.id : site.person(post.author)
         return activity(entry, .id(uri), to: id)

@@ -1,14 +1,14 @@
 import OutgoingHTTP
 import Synchronization
 
-/// Fetches at other servers that somebody here caused by looking at something, and that nobody has to wait for. All of them share one limit, so they
-/// leave room for the fetches that activities need.
+/// Fetches from other instances that a local user caused by looking at something, and that nobody has to wait for. All
+/// of them share one limit, so that they do not crowd out the fetches for incoming activities.
 final class BackgroundWork: Sendable {
     /// The same work is begun again only after this time.
     static let pause = Duration.seconds(600)
-    /// Work that is being done at the same time. The rest waits, and the servers take turns.
+    /// The maximum number of tasks that run at the same time. The rest wait, and the instances take turns.
     private static let atOnce = 16
-    /// Work that waits or is being done. If there is more, nothing new begins.
+    /// The maximum number of tasks that wait or run. Beyond it, nothing new begins.
     private static let limit = 200
     private static let remembered = 10_000
 
@@ -27,8 +27,8 @@ final class BackgroundWork: Sendable {
     /// Begins work, unless it was begun within the last ten minutes.
     /// - Parameters:
     ///   - name: the same for the same work.
-    ///   - host: the other server.
-    ///   - work: returns whether the server answered.
+    ///   - host: the other instance.
+    ///   - work: returns whether the instance responded.
     /// - Returns: the running work, whoever began it; nil if it is done or does not begin.
     @discardableResult
     func begin(

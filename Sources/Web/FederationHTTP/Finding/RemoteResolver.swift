@@ -3,9 +3,9 @@ import Microblog
 import Timeouts
 import TupleSpace
 
-/// Finds people and posts at other servers, because somebody here looks for them or reads them.
+/// Finds remote actors and posts when a local user searches for them or reads them.
 final class RemoteResolver: RemoteFinder {
-    /// How long somebody waits for a search, and for a page that can be shown without the answer, too.
+    /// How long a user waits for a search, and for a page that can also be shown without the result.
     private static let timeout = (search: Duration.seconds(9), page: Duration.milliseconds(1_800))
 
     private let microblog: Microblog
@@ -23,11 +23,11 @@ final class RemoteResolver: RemoteFinder {
         if case .on(let site) = await federation.state() { site } else { nil }
     }
 
-    // MARK: - For people here
+    // MARK: - For local users
 
     func find(_ address: RemoteAddress) async -> RemoteFinding {
         guard let site = await site() else { return .silence }
-        // A search that takes longer goes on. So the person is there when somebody tries again.
+        // A search that takes longer continues, so the actor is known when the user tries again.
         let search = Task { await find(address, at: site) }
         return await search.value(within: Self.timeout.search) ?? .silence
     }
@@ -75,8 +75,8 @@ final class RemoteResolver: RemoteFinder {
 
     // MARK: - In the background
 
-    /// Fetches what is above a post that has arrived, so that its thread does not begin in the middle.
-    /// - uri: the id of the answered post.
+    /// Fetches the ancestors of a post that has arrived, so that its thread does not begin in the middle.
+    /// - uri: the id of the parent post.
     func complete(above uri: String, at site: SiteAddress) {
         guard site.target(of: uri) == nil, federation.post(uri: uri) == nil else { return }
         beginFetch(.above(uri), of: uri, at: site)
@@ -96,7 +96,7 @@ final class RemoteResolver: RemoteFinder {
     private func beginRefresh(_ person: RemotePerson, at site: SiteAddress) -> Task<Void, Never>? {
         background.begin("person \(person.id)", at: person.host) { [self] in
             var person = person
-            // People who were stored by an earlier release have no outbox.
+            // Actors that were stored by an earlier release have no outbox.
             if person.outbox == nil || person.fetched + FederationLimits.profileMilliseconds <= microblog.clock.now {
                 let found = await client.find(ActorResolver(refreshing: person, now: microblog.clock.now), at: site)
                 if found.isSilent { return false }
@@ -111,7 +111,7 @@ final class RemoteResolver: RemoteFinder {
         }
     }
 
-    /// - Returns: whether the other server answered.
+    /// - Returns: whether the other instance responded.
     private func fetch(_ place: ThreadResolver.Place, at site: SiteAddress) async -> Bool {
         switch await client.find(ThreadResolver(place, now: microblog.clock.now), at: site) {
         case .found(let notes):

@@ -3,10 +3,10 @@ import Glibc
 import Sodium
 import Synchronization
 
-/// Copies of pictures from other servers, as files on this server's disk. The least recently used ones leave first.
+/// Copies of remote pictures, as files on this server's disk. The least recently used ones are evicted first.
 final class PictureFiles: Sendable {
     private struct State {
-        /// By the name of the file. The uses are numbered.
+        /// The size and last use of each file, by its name. Uses are numbered.
         var files: [String: (bytes: UInt64, use: UInt64)] = [:]
         var bytes: UInt64 = 0
         var uses: UInt64 = 0
@@ -14,7 +14,7 @@ final class PictureFiles: Sendable {
         var isRead = false
     }
 
-    /// The log may be on the same disk, and needs room more urgently.
+    /// The log may be on the same disk, and needs the space more urgently.
     private static let bytesLeftFree: UInt64 = 1 << 30
 
     private let directory: String
@@ -50,7 +50,7 @@ final class PictureFiles: Sendable {
         return isPresent ? FileManager.default.contents(atPath: path(name)).map(Array.init) : nil
     }
 
-    /// Keeps a copy if there is room on the disk.
+    /// Keeps a copy if the disk has enough free space.
     func keep(_ picture: [UInt8], from url: String) {
         let (name, count) = (Self.name(of: url), UInt64(picture.count))
         try? FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
@@ -73,7 +73,7 @@ final class PictureFiles: Sendable {
         return statvfs(directory, &disk) != 0 || UInt64(disk.f_bavail) * UInt64(disk.f_frsize) > Self.bytesLeftFree
     }
 
-    /// Makes room for many pictures at once, because this looks at all of them.
+    /// Evicts many pictures at once, because each call sorts all of them.
     private func removeOldest(_ state: inout State) -> [String] {
         var removed: [String] = []
         for (name, file) in state.files.sorted(by: { $0.value.use < $1.value.use }) {

@@ -9,7 +9,7 @@ import OutgoingHTTP
 import Pictures
 import Synchronization
 
-/// Shows pictures from other servers under our own addresses, so that those servers do not learn who looks at them.
+/// Shows remote pictures under our own addresses, so that other instances do not learn who looks at them.
 final class PictureProxy: Sendable {
     private static let pictureBytes = 8 << 20
     /// The time after which a picture that could not be fetched is tried again.

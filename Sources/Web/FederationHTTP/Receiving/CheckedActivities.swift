@@ -3,7 +3,7 @@ import Synchronization
 /// The activities for which this server fetches something, such as the key of their sender. Their bodies are in memory meanwhile, so they have a
 /// limit.
 final class CheckedActivities: Sendable {
-    /// Bytes of bodies, with what else an activity needs.
+    /// The limit in bytes, for the bodies and the overhead of each activity.
     static let limit = 64 << 20
     private static let bytesBesideBody = 4 << 10
 
@@ -14,8 +14,8 @@ final class CheckedActivities: Sendable {
 
     private let state = Mutex(State())
 
-    /// - host: the sender. It gets at most as much room as is left for all others.
-    /// - Returns: false if there is no room. Otherwise, call `leave` in the end.
+    /// - host: the sender. It may use at most as many bytes as are left for all others.
+    /// - Returns: false if the limit is reached. Otherwise, call `leave` in the end.
     func enter(_ host: String, bytes: Int) -> Bool {
         let bytes = bytes + Self.bytesBesideBody
         return state.withLock { state in

@@ -8,7 +8,8 @@ import TupleJSON
 import TupleSpace
 import WebBasics
 
-/// Fetches documents of other servers. The site's own actor signs these requests, because some servers answer nobody else.
+/// Fetches documents from other instances. The instance actor signs these requests, because some instances refuse
+/// unsigned ones.
 final class FederationClient: Sendable {
     /// The time for which a result is remembered. Many activities may arrive at once that need the same document.
     private static let memory = Duration.seconds(10)
@@ -18,21 +19,22 @@ final class FederationClient: Sendable {
 
     private let microblog: Microblog
     private let http: OutgoingHTTP
-    /// Many requests go to one host, because a thousand followers of somebody who moves here may come from it within a minute.
+    /// Many requests may go to one host: when an account moves here, a thousand of its followers may arrive from that
+    /// host within a minute.
     private let turns = HostTurns(perHost: connections, inAll: 128, overdue: 512)
     private let state = Mutex(State())
 
     private struct State {
         var recent: [Fetch: (result: FetchResult, end: ContinuousClock.Instant)] = [:]
-        /// Fetches that are being made, each with the number of callers who wait for it.
+        /// The fetches in flight, each with the number of callers who wait for it.
         var running: [Fetch: (number: UInt64, task: Task<FetchResult, Never>, callers: Int)] = [:]
         var lastNumber: UInt64 = 0
     }
 
     init(microblog: Microblog, http: OutgoingHTTP) { (self.microblog, self.http) = (microblog, http) }
 
-    /// Fetches a document, and follows redirects. Servers that an admin blocks are never asked. If several callers want the same document, it is
-    /// fetched once.
+    /// Fetches a document, and follows redirects. Instances that an admin blocks are never asked. If several callers
+    /// want the same document, it is fetched once.
     ///
     /// This returns at once if the task is cancelled.
     func get(_ fetch: Fetch, at site: SiteAddress) async -> FetchResult {
@@ -92,7 +94,7 @@ final class FederationClient: Sendable {
         do {
             let signer = try await kind == .document ? RequestSigner(microblog, site.actor) : nil
             var (reply, place) = try await get(url, kind, at: site, signer, withQuery: true)
-            // Some servers leave the query out when they check a signature.
+            // Some instances leave the query out when they check a signature.
             if reply.status == 401, signer != nil, place.target.contains("?") {
                 (reply, place) = try await get(place, kind, at: site, signer, withQuery: false)
             }
@@ -125,7 +127,8 @@ final class FederationClient: Sendable {
         }
     }
 
-    /// Reads an answer. A document must have a media type of its own: otherwise, it may be a file that somebody uploaded there.
+    /// Reads a response. A document must have a media type of its own: otherwise, it may be a file that somebody
+    /// uploaded there.
     private static func result(_ reply: OutgoingReply, _ kind: Fetch.Kind, from url: OutgoingURL) -> FetchResult {
         switch reply.status {
         case 200: break
@@ -134,7 +137,7 @@ final class FederationClient: Sendable {
         default: return .missing
         }
         let type = (reply.header("Content-Type") ?? "").prefix { $0 != ";" }.filter { $0 != " " }.lowercased()
-        // Some servers answer with a page, whatever the request accepts.
+        // Some instances return a page, whatever the request accepts.
         if kind == .document, ["text/html", "application/xhtml+xml"].contains(type),
             let document = Documents.address(inPage: reply.body, at: url.description)
         {
@@ -149,7 +152,8 @@ final class FederationClient: Sendable {
 
     // MARK: - Searches
 
-    /// Does all fetches of a search. If the task is cancelled, the search ends as if the other server were silent.
+    /// Does all fetches of a search. If the task is cancelled, the search ends as if the other instance were
+    /// unreachable.
     func find<Search: DocumentSearch>(_ search: Search, at site: SiteAddress) async -> SearchStep<Search.Found> {
         var search = search
         var step = search.begin(microblog.federation)
@@ -158,7 +162,7 @@ final class FederationClient: Sendable {
     }
 
     /// Does all fetches of a search for a person.
-    /// - isGone: whether the person's server says that the person is gone for ever.
+    /// - isGone: whether the actor's instance says that the actor is gone for ever.
     func find(
         _ search: ActorResolver, at site: SiteAddress
     ) async -> (person: RemotePerson?, isGone: Bool, isSilent: Bool) {
@@ -173,13 +177,13 @@ final class FederationClient: Sendable {
     }
 }
 
-/// Signs requests to other servers.
+/// Signs requests to other instances.
 struct RequestSigner: Sendable {
     private let key: SigningKey
     private let actor: String
     private let clock: ClusterClock
 
-    /// - actor: the id of the person or actor whose key signs.
+    /// - actor: the id of the actor whose key signs.
     /// - Returns: nil before a server has made the key.
     init?(_ microblog: Microblog, _ actor: String) async throws {
         guard let key = try await microblog.federation.signingKey() else { return nil }
@@ -198,6 +202,6 @@ struct RequestSigner: Sendable {
 }
 
 extension SiteAddress {
-    /// The header `User-Agent`. Some servers refuse requests without it.
+    /// The header `User-Agent`. Some instances refuse requests without it.
     var agent: String { "Starling/\(FederationHTTP.release) (+\(self)/about)" }
 }

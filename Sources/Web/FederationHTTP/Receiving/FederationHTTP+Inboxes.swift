@@ -8,7 +8,7 @@ import TupleJSON
 import TupleSpace
 import WebBasics
 
-/// Receives activities from other servers.
+/// Receives activities from other instances.
 extension FederationHTTP {
     /// Both inboxes accept the same activities: an activity says by itself whom it concerns.
     func addInboxes(to routes: inout Routes) {
@@ -30,8 +30,8 @@ extension FederationHTTP {
             return try await receive(context, from: host, at: site)
         } catch let error as APIError {
             if let reason = RefusalReason(error) { refusals.note(host, reason) }
-            // A server that is told to come back later has done nothing wrong. But strangers who name servers that never answer would cause fetches
-            // for ever.
+            // An instance that is told to retry later has done nothing wrong. But strangers who name unreachable hosts
+            // would cause fetches for ever.
             let isRefused = (400..<500).contains(error.status.code) && error.status != .tooManyRequests
             if isRefused || error == Self.silence && !microblog.federation.isLinked(host: host) {
                 try limits.count(.refusedActivity, of: network)
@@ -40,11 +40,11 @@ extension FederationHTTP {
         }
     }
 
-    /// - host: the server that signed the request, as the request says.
+    /// - host: the instance that signed the request, as the request says.
     private func receive(_ context: RequestContext, from host: String, at site: SiteAddress) async throws -> Response {
         let request = SignedRequest(
             context, body: try await context.body(upTo: FederationLimits.documentBytes))
-        // Fetch nothing for a server that has sent too much.
+        // Fetch nothing for an instance that has sent too much.
         try checkLimits(of: host, request)
         let date = context.request.headers[.date].flatMap(Timestamp.seconds(http:))
         var inboxRequest = InboxRequest(request, at: site, date: date, now: microblog.clock.now)
@@ -59,8 +59,8 @@ extension FederationHTTP {
         }
         guard case .fetch = step else { return try await Self.reply(finish(step, at: site).get()) }
         guard checked.enter(host, bytes: request.body.count) else { throw Self.later }
-        // This goes on after the answer. So if a thousand people of a slow server follow somebody at once, all of them get through at their first or
-        // second try.
+        // The check continues after the response. So if a thousand actors of a slow instance follow a user at once, all
+        // of them get through at their first or second attempt.
         let work = Task { [inboxRequest, step] in
             defer { checked.leave(host, bytes: request.body.count) }
             return await finish(check(inboxRequest, step, at: site), at: site)
@@ -72,12 +72,12 @@ extension FederationHTTP {
         return try Self.reply(result.get())
     }
 
-    /// - Throws: 429 if this server has sent too much.
+    /// - Throws: 429 if the sending instance has sent too much.
     private func checkLimits(of host: String, _ request: SignedRequest) throws(APIError) {
         guard !host.isEmpty else { return }
         if !microblog.federation.isLinked(host: host) {
             do throws(APIError) { try limits.check(.strangeActivity, of: host) } catch {
-                // After the first follow, the server is no stranger any more.
+                // After the first follow, the instance is no longer a stranger.
                 guard Documents.parse(request.body)?["type"]?.string == "Follow" else { throw error }
             }
         }
@@ -107,7 +107,7 @@ extension FederationHTTP {
         } ?? .answer(503)
     }
 
-    /// - Returns: the status of the answer.
+    /// - Returns: the status of the response.
     private func finish(_ step: InboxRequest.Step, at site: SiteAddress) async -> Result<Int, APIError> {
         switch step {
         case .answer(let status): return .success(status)
@@ -126,7 +126,8 @@ extension FederationHTTP {
         }
     }
 
-    /// Servers that nobody here knows could otherwise fill the cluster with their posts. But many people of one may follow at once.
+    /// Instances without a follow to or from a local user could otherwise fill the cluster with their posts. Follows
+    /// are exempt, because many actors of one instance may follow at once.
     private func limit(of activity: VerifiedActivity) -> RequestLimits.Kind {
         if case .follow = activity.kind { return .activity }
         return microblog.federation.isLinked(host: activity.person.host) ? .activity : .strangeActivity
@@ -137,7 +138,7 @@ extension FederationHTTP {
     static let silence = APIError(
         .serviceUnavailable, "silence", "this server could not fetch your key in time", headers: [.retryAfter: "60"])
 
-    /// - Throws: the error that tells the other server of a refusal.
+    /// - Throws: the error that tells the other instance of a refusal.
     static func reply(_ status: Int) throws -> Response {
         switch status {
         case 200..<300: return Response(status: .init(code: status))
@@ -165,7 +166,7 @@ extension RefusalReason {
 }
 
 extension RequestContext {
-    /// The server that signed the request, as the request says; empty if it does not say.
+    /// The instance that signed the request, as the request says; empty if it does not say.
     var signingHost: String {
         request.headers[.signature].flatMap { RequestSignature($0) }.map { RemotePerson.host(of: $0.keyID) } ?? ""
     }

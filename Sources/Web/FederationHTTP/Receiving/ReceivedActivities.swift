@@ -12,7 +12,7 @@ actor ReceivedActivities {
 
     init(_ inbox: InboxService) { self.inbox = inbox }
 
-    /// Goes on to the end, even if the other server hangs up.
+    /// Goes on to the end, even if the other instance hangs up.
     func apply(_ activity: VerifiedActivity) async -> InboxService.Outcome {
         if let known = tasks[activity.digest] { return await known.value }
         let task = Task { [inbox] in await inbox.apply(activity) }
@@ -21,7 +21,7 @@ actor ReceivedActivities {
         if order.count > Self.limit { tasks[order.removeFirst()] = nil }
         let outcome = await task.value
         switch (outcome, activity.kind) {
-        // Apply it when it comes again. Some servers send the very same activity when somebody follows again.
+        // Apply it when it comes again. Some instances send the very same activity when somebody follows again.
         case (.later, _), (_, .follow): forget(activity.digest)
         default: break
         }

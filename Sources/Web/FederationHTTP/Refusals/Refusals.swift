@@ -3,7 +3,8 @@ import Microblog
 import Synchronization
 import TupleSpace
 
-/// Counts what this site refuses from other servers, and what they refuse from it. Admins see these counts.
+/// Counts the activities that this instance refuses from others, and those that others refuse from it. Admins see these
+/// counts.
 final class Refusals: Sendable {
     private struct Key: Hashable {
         var host: String
@@ -34,7 +35,7 @@ final class Refusals: Sendable {
         (signals, source) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
-    /// - host: the other server, as the request says; empty if it does not say.
+    /// - host: the other instance, as the request says; empty if it does not say.
     func note(_ host: String, _ reason: RefusalReason, count: Int = 1, at time: UInt64? = nil) {
         let time = time ?? clock.now
         counts.withLock { counts in

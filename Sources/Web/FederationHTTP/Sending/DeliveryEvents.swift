@@ -2,14 +2,14 @@ import Federation
 import Microblog
 import Synchronization
 
-/// What a `DeliveryRound` learns from its tasks. It reads all events that have gathered at once.
+/// The events that a `DeliveryRound` gets from its tasks. It reads all events that have gathered at once.
 final class DeliveryEvents: Sendable {
     enum Event: Sendable {
         case news(OutgoingNews)
-        /// This server was too busy to read all news.
+        /// This server was too busy to read all changes of the outbox.
         case newsEnded
         case finished(DeliveryScheduler.DeliveryTask, DeliveryScheduler.Outcome)
-        /// - isOurs: whether this server still has the claim; nil if the cluster did not answer.
+        /// - isOurs: whether this server still has the claim; nil if the cluster did not respond.
         case recorded(isOurs: Bool?)
         /// This server stops.
         case stop
@@ -26,7 +26,7 @@ final class DeliveryEvents: Sendable {
         source.yield()
     }
 
-    /// Has the reader look at the clock, even if nothing has happened.
+    /// Wakes the reader so that it checks the time, even if nothing has happened.
     func tick() { source.yield() }
 
     /// Waits for events or a tick.

@@ -3,32 +3,35 @@ import Microblog
 import OutgoingHTTP
 import TupleSpace
 
-/// Sends acts for the whole cluster, from the claim of this work to its end.
+/// Delivers activities for the whole cluster, from the moment this server claims the work until it ends.
 ///
-/// One task owns the courier. Errands and writes have tasks of their own, and tell it their results by `DeliveryEvents`.
+/// One task owns the scheduler. Deliveries and writes run in tasks of their own, and report their results through
+/// `DeliveryEvents`.
 final class DeliveryRound: Sendable {
     enum End: Sendable {
-        /// All acts are sent, or wait for a later time.
+        /// All activities are sent, or wait for a later time.
         case settled
         /// Another server may have the claim.
         case lost
-        /// No other site answers this server.
+        /// This server cannot reach any other instance.
         case unreachable
-        /// Begin again with a new courier, because this one has missed news.
+        /// The scheduler has missed changes, so a new round must begin.
         case behind
         case stopped
     }
 
-    /// How often the round looks at the time. The next try, record and end of the claim change with each event, so one clock serves them all.
+    /// How often the round checks the time. The next attempt, the next record and the end of the claim change with each
+    /// event, so one timer serves them all.
     private static let tick = Duration.milliseconds(250)
     /// The longest time between two records, which also extend the claim.
     private static let renewal = Duration.seconds(3)
     static let lease = Duration.milliseconds(FederationLimits.senderMilliseconds)
     /// The time after a record from which this server must not send. Soon after that, another server may have the claim.
     private static let timeout = lease / 5 * 4
-    /// The next try must be further away than this, in milliseconds, before this server gives the work up.
+    /// This server releases the work only if the next attempt is further away than this, in milliseconds.
     private static let near: UInt64 = 30_000
-    /// How long nothing may happen before that. Further posts may follow, and the news of a server that is back may come a moment later.
+    /// How long the round must be idle before it releases the work. More posts may follow, and an instance that is back
+    /// may be reported a moment later.
     private static let quiet = Duration.seconds(1)
 
     private let outbox: OutboxService
@@ -38,7 +41,7 @@ final class DeliveryRound: Sendable {
     /// When the claim was taken or extended last.
     private let claimed: ContinuousClock.Instant
     private let runner: DeliveryWorker
-    /// Learns of each new act, the oldest first.
+    /// Learns of each new activity, the oldest first.
     private let hear: @Sendable (OutboxEntry) -> Void
     private let events = DeliveryEvents()
 
@@ -64,7 +67,7 @@ final class DeliveryRound: Sendable {
     }
 
     private func work() async -> End {
-        // After a long silence, there may be much to read.
+        // After a long outage, there may be much to read.
         let known = await claim.extended(by: Self.lease) {
             await log.attempt(to: "read the outbox") { try await outbox.outgoing() }
         }
@@ -114,23 +117,24 @@ final class DeliveryRound: Sendable {
 
     private struct State {
         var scheduler: DeliveryScheduler
-        /// Errands that have begun and have no result yet.
+        /// The number of tasks that have begun and have no result yet.
         var inFlight = 0
-        /// Errands that the courier wants, but that have not begun. A deletion may go to 50,000 servers. Those that answer quickly need not wait for
-        /// silent ones.
+        /// Tasks that the scheduler has returned, but that have not begun. A deletion may go to 50,000 instances. Those
+        /// that respond quickly need not wait for unreachable ones.
         var waiting: (prompt: [DeliveryScheduler.DeliveryTask], others: [DeliveryScheduler.DeliveryTask]) = ([], [])
-        /// When the write began that is under way.
+        /// When the write that is in flight began.
         var writing: ContinuousClock.Instant?
         /// When the last successful write began. Each write extends the claim.
         var confirmed: ContinuousClock.Instant
         /// When the next write may begin after a failed one.
         var pause = ContinuousClock.now
         var pauses = BackOff(from: .milliseconds(500), upTo: .seconds(1))
-        /// Whether the last write failed. Everything that is sent without a record would be sent again by the next courier.
+        /// Whether the last write failed. Everything that is sent without a record would be sent again by the next
+        /// scheduler.
         var isUnrecorded = false
         /// When something happened last.
         var latest = ContinuousClock.now
-        /// Why and since when the round ends. It first waits for its errands, and records them.
+        /// The reason why the round is ending, and since when. It first waits for its tasks, and records their results.
         var ending: (reason: End, since: ContinuousClock.Instant)?
         var reach = SilentHosts()
     }
@@ -224,9 +228,9 @@ final class DeliveryRound: Sendable {
     }
 }
 
-/// Notices that no other site answers this server. Then another server of the cluster should try.
+/// Notices that this server cannot reach any other instance. Then another server of the cluster should try.
 struct SilentHosts: Sendable {
-    /// So many sites without an answer in between are no coincidence.
+    /// If this many instances fail without a single response in between, the cause is probably this server.
     private static let sites = 3
     private static let timeout = Duration.seconds(60)
 

@@ -6,21 +6,22 @@ import TupleSpace
 import WebBasics
 
 enum DeliveryLimits {
-    /// Requests to inboxes at the same time. A quarter is reserved for servers that answered quickly last time.
+    /// Requests to inboxes at the same time. A quarter is reserved for instances that responded quickly last time.
     static let requests = 512
-    /// Requests to the inboxes of one server. It gets only acts about follows at the same time.
+    /// Requests to the inboxes of one instance at the same time. Only follow activities are sent concurrently.
     static let connections = 8
-    /// Errands that may be under way at the same time. There are more than requests, because those that take long let others begin.
+    /// The tasks that may be in flight at the same time. There are more than requests, because slow tasks let others
+    /// begin.
     static let tasks = 2_000
     /// How often a document is tried that this server cannot make now, for example because the cluster has no leader.
     static let documentTries = 5
     /// How long a request may still take when this server stops.
     static let grace = Duration.seconds(3)
-    /// Unknown people whom one post can mention. The rest stay names.
+    /// The maximum number of unknown actors that are resolved for one post. Other mentions stay plain names.
     static let mentions = 20
 }
 
-/// Does the errands of a `DeliveryScheduler`: sends activities, and fetches people again.
+/// Does the tasks of a `DeliveryScheduler`: delivers activities, and fetches actors again.
 struct DeliveryWorker: Sendable {
     let microblog: Microblog
     let site: SiteAddress
@@ -43,7 +44,7 @@ struct DeliveryWorker: Sendable {
 
     private func deliver(_ entry: OutboxEntry, to host: String) async -> DeliveryScheduler.Outcome {
         let signed: (document: [UInt8], signer: RequestSigner)?
-        // The reason is not the other server, so its later acts need not wait.
+        // The other instance is not the cause, so its later activities need not wait.
         do { signed = try await prepare(entry) } catch { return .answered(status: 500) }
         let people = microblog.outbox.addressees(of: entry, at: host)
         let inboxes = Set(people.map { $0.sharedInbox ?? $0.inbox }).compactMap { OutgoingURL(written: $0) }
@@ -93,21 +94,21 @@ struct DeliveryWorker: Sendable {
 
     // MARK: - People
 
-    /// Fetches people again, because an inbox has moved or somebody is gone.
+    /// Fetches actors again, because an inbox has moved or an actor is gone.
     private func refresh(_ people: [RemotePerson]) async -> DeliveryScheduler.Outcome {
         var outcome = DeliveryScheduler.Outcome.refreshed
         for person in people {
             let found = await client.find(ActorResolver(refreshing: person, now: microblog.clock.now), at: site)
             if found.isSilent { outcome = .silence }
             do {
-                // Some servers answer 404 for a while. That does not mean that the person is gone.
+                // Some instances respond with 404 for a while. That does not mean that the actor is gone.
                 if let person = found.person {
                     try await federation.remember(person)
                 } else if found.isGone {
                     try await federation.forget(person.id)
                 }
             } catch let failure as Failure where [.busy, .noLeader, .outcomeUnknown].contains(failure.code) {
-                // Try again later. Otherwise the act would go to the old inbox once more, and be given up.
+                // Try again later. Otherwise the activity would go to the old inbox once more, and then be dropped.
                 outcome = .silence
             } catch {}
         }
@@ -116,7 +117,7 @@ struct DeliveryWorker: Sendable {
 }
 
 extension DeliveryScheduler.Outcome {
-    /// Whether the server does not want this. Other errors say that it is busy, or that an inbox has moved.
+    /// Whether the instance refuses the activity. Other errors say that it is busy, or that an inbox has moved.
     fileprivate var isRefusal: Bool {
         switch self {
         case .answered(404, _), .answered(408, _), .answered(410, _), .answered(429, _): false
@@ -125,7 +126,7 @@ extension DeliveryScheduler.Outcome {
         }
     }
 
-    /// If a server has several inboxes, the worst answer counts.
+    /// If an instance has several inboxes, the worst response counts.
     fileprivate var severity: Int {
         switch self {
         case .nothing, .refreshed: 0

@@ -3,16 +3,17 @@ import Logging
 import Microblog
 import TupleSpace
 
-/// Sends acts to other servers. All servers wait for acts, and one sends them for the whole cluster.
+/// Delivers activities to other instances. All servers watch the outbox, and one of them delivers for the whole
+/// cluster.
 extension FederationHTTP {
-    /// How long a server watches another one that sends, before it waits for the next act.
+    /// How long a server watches another one that delivers, before it waits for the next activity.
     private static let timeout = Duration.seconds(60)
-    /// The pause of a server that no other site answers.
+    /// The pause of a server that cannot reach any other instance.
     private static let cutOffPause = Duration.seconds(300)
     /// The servers share out the work by the hour. So a server whose requests fail is not always the first.
     private static let hour: UInt64 = 3_600_000
 
-    /// Delivers acts to other servers whenever it is this server's turn, until the task is cancelled.
+    /// Delivers activities to other instances whenever it is this server's turn, until the task is cancelled.
     package func run() async {
         let mentions = MentionSearch(microblog: microblog, client: client, limits: limits)
         await withDiscardingTaskGroup { group in
@@ -76,7 +77,7 @@ extension FederationHTTP {
             let round = DeliveryRound(microblog, claim, since: claimed, runner) { mentions.look(for: $0, at: site) }
             let end = await round.run()
             guard end == .behind else { return end }
-            // Each round reads all acts, and a busy server may end the news again at once.
+            // Each round reads the whole outbox, and a busy server may fall behind again at once.
             guard (try? await Task.sleep(for: pauses.next())) != nil else {
                 await microblog.log.attempt(to: "release a claim") { try await claim.release() }
                 return .stopped

@@ -5,7 +5,8 @@ import OutgoingHTTP
 import Synchronization
 import TupleSpace
 
-/// Finds people whom new posts mention and whom no server here knows yet. Deliveries to all others do not wait for this.
+/// Resolves the actors that new posts mention and that this instance does not know yet. Deliveries to all others do not
+/// wait for this.
 final class MentionSearch: Sendable {
     /// A server that has just started looks at posts of this time again. Another one may have stopped before it found everybody.
     private static let memory: UInt64 = 3_600_000
@@ -13,7 +14,7 @@ final class MentionSearch: Sendable {
     private static let posts = 1_000
     /// Searches at the same time. The posts of one person cause at most `GatewayLimits.unknownMentions` in five minutes, and leave room for others.
     private static let searches = 48
-    /// The pauses before a server that did not answer is asked again.
+    /// The pauses before an unreachable instance is asked again.
     private static let pauses: [Duration] = [.zero, .seconds(60), .seconds(600)]
 
     private struct Post: Sendable {
@@ -27,7 +28,7 @@ final class MentionSearch: Sendable {
     private let turns = HostTurns(inAll: searches)
     private let waiting: AsyncStream<Post>
     private let source: AsyncStream<Post>.Continuation
-    /// The newest act that this server has looked at.
+    /// The newest activity that this server has looked at.
     private let newest: Mutex<UInt64>
     private let inFlight = Mutex(0)
 
@@ -38,7 +39,8 @@ final class MentionSearch: Sendable {
         newest = Mutex(microblog.clock.firstID(at: now - min(now, Self.memory)).rawValue)
     }
 
-    /// Looks for the people whom a post mentions, unless this server has already looked at this act or a newer one.
+    /// Looks for the people whom a post mentions, unless this server has already looked at this activity or a newer
+    /// one.
     func look(for entry: OutboxEntry, at site: SiteAddress) {
         let isNew = newest.withLock { newest in
             guard entry.id > newest else { return false }
@@ -59,7 +61,7 @@ final class MentionSearch: Sendable {
                     count += 1
                     return false
                 }
-                // The names stay names. Only very many posts with servers that do not answer lead to this.
+                // The mentions stay plain names. This happens only if very many posts mention unreachable instances.
                 if isFull { continue }
                 group.addTask {
                     await self.find(names, for: post)

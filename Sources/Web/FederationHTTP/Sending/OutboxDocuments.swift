@@ -7,7 +7,7 @@ import TupleSpace
 actor OutboxDocuments {
     /// Posts may be edited or closed, so a later try gets a new document.
     private static let memory = Duration.seconds(10)
-    /// How old a post may become while its server looks for unknown people whom it mentions, in milliseconds.
+    /// How old a post may become while its server resolves the unknown actors that it mentions, in milliseconds.
     private static let timeout: UInt64 = 3_000
 
     private let documents: SiteDocuments
@@ -31,7 +31,8 @@ actor OutboxDocuments {
         }
     }
 
-    /// Other servers accept a post once. If the document lacked somebody there, they would never learn of the mention.
+    /// Other instances accept a post only once. An actor who is missing from the document would never learn of the
+    /// mention.
     private func waitForMentions(in entry: OutboxEntry) async throws {
         let (outbox, post) = (documents.microblog.outbox, TupleID(entry.object))
         let end = TupleID(entry.id).milliseconds + Self.timeout

@@ -86,7 +86,7 @@ package struct CertificateRenewal {
             .flatMap { try? PageCertificate($0, place: "the shared certificate") }
         if let received {
             excludedSince = nil
-            // Of two equally old ones, all servers use the shared one.
+            // If two certificates are equally old, all servers use the shared one.
             if own.map({ $0 != received && !Self.isNewer($0, than: received) }) ?? true {
                 try write(received)
                 return logger.notice("the certificate for \(settings.name) came from another server")

@@ -18,7 +18,7 @@ package struct HostNames: Sendable {
     package let hasAccounts: @Sendable () async -> Bool
     /// All public addresses that the site has or had.
     package let knownAddresses: @Sendable () async -> [PublicAddress]
-    /// Those that no server has any more.
+    /// The public addresses that no server has any more.
     package let formerAddresses: @Sendable () async -> [PublicAddress]
 
     package init(
@@ -34,12 +34,12 @@ package struct HostNames: Sendable {
     }
 
     package func check(_ request: HTTPRequest) async throws(APIError) {
-        // Browsers always send a name. Monitoring gets the same answers as everybody.
+        // Browsers always send a name. Monitoring gets the same responses as everybody.
         guard let called = request.authority, !called.isEmpty, !hasCertificate, !Self.isUsual(called),
             !Self.isMonitoring(request)
         else { return }
         if let name = Authority(called) {
-            // Nobody can let an IP address lead elsewhere.
+            // Nobody can point an IP address at another machine.
             if name.address != nil || name.isLoopback || name.host == publicAddress?.name { return }
             if await isPlanned(name) { return }
             // Apps go on at a former address, and servers get a new one at different times.

@@ -4,7 +4,7 @@ import Synchronization
 
 /// The ids of the browsers' requests that this server is answering, or has just answered. A page repeats a slow request only if it is not among them.
 final class ArrivedRequests: Sendable {
-    /// How long an id stays after its answer, which may still be on its way.
+    /// How long an id stays after its response, which may still be on its way.
     static let memory = TimeAmount.seconds(5)
 
     /// The number of requests with each id.

@@ -6,7 +6,7 @@ struct BrowserRequest {
     let id: String?
     /// Whether a proxy has passed the request on. Then the connection is the proxy's, even if the proxy is not trusted.
     let isForwarded: Bool
-    /// Whether the connection must end with the answer, because no script may be there to rescue the next click.
+    /// Whether the connection must end with the response, because no script may be there to rescue the next click.
     ///
     /// Chromium ignores `Keep-Alive`, so it keeps a connection if the machine dies before the server has closed it. Without JavaScript it sends
     /// no `Sec-CH-UA`. It asks for a document itself only where our service worker does not run.

@@ -101,7 +101,7 @@ final class BrowserWatch: ChannelDuplexHandler, RemovableChannelHandler {
         guard isBrowser, unanswered == 0, !isReceiving else { return }
         timer?.cancel()
         timer = context.eventLoop.assumeIsolated().scheduleTask(in: Self.idleTime) {
-            // On a slow line, the answer may still be on its way.
+            // On a slow line, the response may still be on its way.
             guard context.channel.isWritable, SocketWatch.counts(of: context.channel)?.isEverything ?? true else {
                 return self.closeIfIdle(context)
             }

@@ -3,7 +3,8 @@ import NIOCore
 import NIOHTTPTypes
 import WebBasics
 
-/// Tells request handlers whether the client hung up during their request, and whether a reply has arrived. Lives on the connection's event loop.
+/// Tells request handlers whether the client hung up during their request, and whether a response has arrived. Lives on
+/// the connection's event loop.
 ///
 /// A client that closes its sending half counts as hung up. The server cannot tell it from one that is gone, and must not hand a tuple to nobody.
 final class ConnectionWatch: ChannelDuplexHandler, RemovableChannelHandler {
@@ -20,7 +21,7 @@ final class ConnectionWatch: ChannelDuplexHandler, RemovableChannelHandler {
     private let socket = SocketWatch()
     private(set) var isHungUp = false
     private var onHangUp: (@Sendable () -> Void)?
-    /// The closures for the next reply on this connection, whose head was not written yet.
+    /// The closures for the next response on this connection, whose head was not written yet.
     private var expected: ExpectedReply?
     private var isDropping = false
 
@@ -31,10 +32,11 @@ final class ConnectionWatch: ChannelDuplexHandler, RemovableChannelHandler {
 
     func endWatch() { onHangUp = nil }
 
-    /// Calls exactly one of the two closures, for the next reply that is written.
+    /// Calls exactly one of the two closures, for the next response that is written.
     func expect(_ reply: ExpectedReply) {
         if isHungUp { reply.lost() }
-        // Set this in either case, so that the reply is not written to a half-closed connection after we said that it was lost.
+        // Set this in either case, so that the response is not written to a half-closed connection after we said that
+        // it was lost.
         expected = isHungUp ? ExpectedReply(delivered: {}, lost: {}) : reply
     }
 
@@ -87,7 +89,7 @@ final class ConnectionWatch: ChannelDuplexHandler, RemovableChannelHandler {
         }
         expected = nil
         let written = promise ?? context.eventLoop.makePromise(of: Void.self)
-        // The end is written last. So once the socket has taken it, it has taken the whole reply.
+        // The end is written last. So once the socket has taken it, it has taken the whole response.
         written.futureResult.assumeIsolated().whenComplete { [socket] result in
             if case .success = result { socket.confirm(reply) } else { reply.lost() }
         }
@@ -152,7 +154,8 @@ package struct Connection: Sendable {
         }
     }
 
-    /// Calls exactly one of the closures once it is known whether the reply has arrived. Call this last before you return the reply.
+    /// Calls exactly one of the closures once it is known whether the response has arrived. Call this last before you
+    /// return the response.
     package func expectReply(delivered: @escaping @Sendable () -> Void, lost: @escaping @Sendable () -> Void) async {
         do {
             try await onWatch { $0.expect(.init(delivered: delivered, lost: lost)) }

@@ -8,7 +8,7 @@ final class OpenConnection: Sendable {
         case served
         /// There is no request.
         case idle(since: NIODeadline)
-        /// The server waits for the client, which has begun to send a request or to read an answer.
+        /// The server waits for the client, which has begun to send a request or to read a response.
         case awaited(since: NIODeadline)
     }
 
@@ -45,7 +45,7 @@ final class OpenConnection: Sendable {
         set { state.withLock { $0.address = newValue } }
     }
 
-    /// Bytes of answers that stay in memory until the client reads them.
+    /// Bytes of responses that stay in memory until the client reads them.
     var unread: Int {
         get { state.withLock { $0.unread } }
         set { state.withLock { $0.unread = newValue } }

@@ -15,7 +15,7 @@ package final class OpenConnections: Sendable {
     let arrivals = ArrivedRequests()
     /// Proxies may open any number of connections. Each one counts for the client whose request it carries.
     private let proxies: TrustedProxies
-    /// The maximum bytes of answers that the clients of one address have not read.
+    /// The maximum bytes of responses that the clients of one address have not read.
     private let unreadBytes: Int
     private let now: @Sendable () -> NIODeadline
 
@@ -94,13 +94,13 @@ package final class OpenConnections: Sendable {
         if isEnding { end(connection.channel) }
     }
 
-    /// The connections of which one must end to make room for a new one; nil if there is room.
+    /// The connections of which one must end to admit a new one; nil if the limit is not reached.
     private func crowd(around address: String?, in state: borrowing State) -> Crowd? {
         if let address, let own = state.byAddress[address], own.count > share { return own }
         return state.all.count > limit - reserve ? state.all : nil
     }
 
-    // MARK: - Answers that nobody reads
+    // MARK: - Responses that nobody reads
 
     /// Notes that the client reads too slowly. If its address has too much in memory, the connection that has waited longest ends.
     func noteUnread(_ bytes: Int, _ connection: OpenConnection) {

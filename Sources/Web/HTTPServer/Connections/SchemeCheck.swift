@@ -33,7 +33,7 @@ final class SchemeCheck: Sendable {
         }
     }
 
-    /// Without this, TLS would end the connection without an answer.
+    /// Without this, TLS would end the connection without a response.
     private func removeTLS(from channel: any Channel) {
         #if TLS
         let pipeline = channel.pipeline.syncOperations

@@ -25,9 +25,9 @@ struct TCPCounts: Equatable {
     }
 }
 
-/// Replies that a connection's socket has taken, and that the client's machine may not have acknowledged yet.
+/// Responses that a connection's socket has taken, and that the client's machine may not have acknowledged yet.
 struct SentReplies<Reply> {
-    /// If nothing new is acknowledged for this long, the replies are lost.
+    /// If nothing new is acknowledged for this long, the responses are lost.
     var timeout = TimeAmount.seconds(30)
     private var replies: [(end: UInt64, reply: Reply)] = []
     private var acknowledged: UInt64 = 0
@@ -35,13 +35,13 @@ struct SentReplies<Reply> {
 
     var isEmpty: Bool { replies.isEmpty }
 
-    /// - end: the number of bytes on the connection up to the end of this reply.
+    /// - end: the number of bytes on the connection up to the end of this response.
     mutating func add(_ reply: Reply, upTo end: UInt64, at now: NIODeadline) {
         if replies.isEmpty { progressed = now }
         replies.append((end, reply))
     }
 
-    /// Removes and returns the replies that have arrived.
+    /// Removes and returns the responses that have arrived.
     mutating func arrived(by counts: TCPCounts, at now: NIODeadline) -> [Reply] {
         if counts.acknowledged > acknowledged { (acknowledged, progressed) = (counts.acknowledged, now) }
         let count = counts.isEverything ? replies.count : replies.prefix { $0.end <= counts.acknowledged }.count

@@ -1,8 +1,8 @@
 import Glibc
 import NIOCore
 
-/// Watches the socket of a connection. It lets the kernel detect that the client's machine has vanished. It also finds out which replies have
-/// arrived, because a socket takes a reply whether or not anybody is there.
+/// Watches the socket of a connection. It lets the kernel detect that the client's machine has vanished. It also finds
+/// out which responses have arrived, because a socket takes a response whether or not anybody is there.
 ///
 /// Lives on the connection's event loop.
 final class SocketWatch: ChannelDuplexHandler, RemovableChannelHandler {
@@ -18,13 +18,14 @@ final class SocketWatch: ChannelDuplexHandler, RemovableChannelHandler {
     private var pause = TimeAmount.milliseconds(1)
     private var timer: Scheduled<Void>?
     private var isInputClosed = false
-    /// Requests to close the connection. They wait until the fate of all replies is known, because a closed socket cannot be asked.
+    /// Requests to close the connection. They wait until the fate of all responses is known, because a closed socket
+    /// cannot be asked.
     private var closes: [(mode: CloseMode, promise: EventLoopPromise<Void>?)] = []
 
     func handlerAdded(context: ChannelHandlerContext) {
         self.context = context
-        // After 15 silent seconds the kernel asks the client's machine for a sign of life, and after 30 it ends the connection. Unacknowledged data
-        // has no time-out, because a client may pause while it reads.
+        // After 15 silent seconds the kernel asks the client's machine for a sign of life, and after 30 it ends the
+        // connection. Unacknowledged data has no timeout, because a client may pause while it reads.
         let options: [(ChannelOptions.Types.SocketOption, Int)] = [
             (.socketOption(.so_keepalive), 1), (.tcpOption(.init(rawValue: TCP_KEEPIDLE)), 15),
             (.tcpOption(.init(rawValue: TCP_KEEPINTVL)), 5), (.tcpOption(.init(rawValue: TCP_KEEPCNT)), 3),
@@ -34,11 +35,12 @@ final class SocketWatch: ChannelDuplexHandler, RemovableChannelHandler {
 
     func handlerRemoved(context: ChannelHandlerContext) { self.context = nil }
 
-    /// The socket has taken the whole reply. Calls one of its closures when it is known whether the reply has arrived.
+    /// The socket has taken the whole response. Calls one of its closures when it is known whether the response has
+    /// arrived.
     func confirm(_ reply: ConnectionWatch.ExpectedReply) {
         guard let context else { return reply.lost() }
         sent.add(reply, upTo: written, at: .now())
-        // On a fast network, the reply is already acknowledged.
+        // On a fast network, the response is already acknowledged.
         ask()
         pause = .milliseconds(1)
         if !sent.isEmpty { askLater(context) }
@@ -78,7 +80,8 @@ final class SocketWatch: ChannelDuplexHandler, RemovableChannelHandler {
         }
     }
 
-    /// Ends the connection, and drops data that the kernel has not sent. Otherwise a reply could arrive after we said that it was lost.
+    /// Ends the connection, and drops data that the kernel has not sent. Otherwise a response could arrive after we
+    /// said that it was lost.
     private func reset(_ context: ChannelHandlerContext) {
         Self.forget(context.channel)
         context.close(promise: nil)
@@ -96,7 +99,7 @@ final class SocketWatch: ChannelDuplexHandler, RemovableChannelHandler {
         context.write(data, promise: promise)
     }
 
-    /// Any data from the client, such as its next request, also acknowledges the replies that it has.
+    /// Any data from the client, such as its next request, also acknowledges the responses that it has.
     func channelReadComplete(context: ChannelHandlerContext) {
         ask()
         context.fireChannelReadComplete()

@@ -2,8 +2,8 @@ import HTTPTypes
 import NIOCore
 import NIOHTTPTypes
 
-/// Reads and drops the rest of a request that was answered early, as with 413. Many clients read the answer only after they have sent everything, and
-/// would lose it if the connection ended before.
+/// Reads and drops the rest of a request that was answered early, as with 413. Many clients read the response only
+/// after they have sent everything, and would lose it if the connection ended before.
 final class UnreadBody: ChannelDuplexHandler, RemovableChannelHandler {
     typealias InboundIn = HTTPRequestPart
     typealias InboundOut = HTTPRequestPart
@@ -55,7 +55,7 @@ final class UnreadBody: ChannelDuplexHandler, RemovableChannelHandler {
     private func drop(_ context: ChannelHandlerContext) {
         let loop = context.eventLoop.assumeIsolated()
         deadline = loop.scheduleTask(in: EarlyAnswer.time) { context.close(promise: nil) }
-        // This runs after the end of the answer is written.
+        // This runs after the end of the response is written.
         if state.isLast { loop.execute { context.close(mode: .output, promise: nil) } }
         socket = try? context.pipeline.syncOperations.handler(type: SocketWatch.self)
         socket?.readsOn = true
@@ -74,7 +74,7 @@ struct EarlyAnswer {
 
     enum Step { case pass, drop, close }
 
-    /// Requests without an answer. The last one may still be arriving.
+    /// Requests without a response. The last one may still be arriving.
     private var unanswered = 0
     private var isComing = false
     /// Whether the client waits for the permission to send its body.
@@ -104,7 +104,7 @@ struct EarlyAnswer {
         awaitsContinue = false
     }
 
-    /// - Returns: whether the answer must announce that the connection will be closed.
+    /// - Returns: whether the response must announce that the connection will be closed.
     mutating func answerBegins(isFinal: Bool) -> Bool {
         guard awaitsContinue, unanswered == 1 else { return false }
         awaitsContinue = false

@@ -99,7 +99,7 @@ package struct WebCertificateFiles: Sendable {
     package func warning(now: UInt64) throws(GatewayError) -> String? { warning(about: try load(), now: now) }
 
     func warning(about loaded: Loaded, now: UInt64) -> String? {
-        // Whoever orders the certificate logs why there is none yet.
+        // The server that orders the certificate logs why there is none yet.
         guard !loaded.isPlaceholder else { return nil }
         let (start, end) = (Self.day(loaded.notValidBefore), Self.day(loaded.notValidAfter))
         let remedy =

@@ -4,7 +4,7 @@ import Sodium
 import TupleSpace
 
 extension RequestContext {
-    /// The token that the client shows (RFC 6750).
+    /// The token that the client sends (RFC 6750).
     package func credential() throws(APIError) -> Credential {
         let fields = request.headers[values: .authorization]
         guard let field = fields.first else { return .anonymous }

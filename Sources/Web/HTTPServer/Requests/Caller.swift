@@ -4,7 +4,7 @@ package struct Caller: Sendable {
     package var name: String?
     /// The number of requests that the caller may still send in the next minutes.
     package var allowance: RequestLimits.Allowance?
-    /// Nil if the caller shows nothing that names somebody.
+    /// Nil if the caller sends no credentials.
     package var identity: (any CallerIdentity)?
 
     package init(

@@ -5,8 +5,9 @@ import Zlib
 
 /// Compresses responses for clients that support it. A timeline shrinks to a tenth, which matters on phones.
 ///
-/// Pages are not compressed if the browser sends a cookie: they contain text by others beside the secret of a form, and the length would reveal
-/// whether both are alike (the BREACH attack). Without a cookie there is no secret, and nobody else can request a program's answers.
+/// Pages are not compressed if the browser sends a cookie: they contain text by others beside the secret of a form, and
+/// the length would reveal whether both are alike (the BREACH attack). Without a cookie there is no secret, and nobody
+/// else can request a program's responses.
 enum Compression {
     /// A shorter response fits into one packet anyway. A longer one would take too much time.
     private static let bytes = 1_000...(2 << 20)

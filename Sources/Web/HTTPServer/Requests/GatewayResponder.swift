@@ -8,7 +8,8 @@ import TupleJSON
 import TupleSpace
 import WebBasics
 
-/// Turns a request into its response: finds the handler, turns errors into answers, and sets the headers that all answers have.
+/// Turns a request into its response: finds the handler, turns errors into responses, and sets the headers that all
+/// responses have.
 package struct GatewayResponder: Sendable {
     package let routes: Routes
     package let metrics: HTTPMetrics
@@ -21,7 +22,7 @@ package struct GatewayResponder: Sendable {
     package let admission: (@Sendable (RequestContext) async throws -> Caller)?
     /// Limits the log lines about refused requests. If nil, there is no limit.
     package let limits: RequestLimits?
-    /// The threads that make answers for readers. If nil, all answers are made on the same threads.
+    /// The threads that make responses for readers. If nil, all responses are made on the same threads.
     package let readThreads: ReadThreads?
     /// Makes the page that shows an error to a person.
     package let errorPage: @Sendable (APIError, RequestContext) async -> Response
@@ -110,8 +111,8 @@ package struct GatewayResponder: Sendable {
         [.unauthorized, .forbidden, .misdirectedRequest].contains(status)
     }
 
-    /// Answers a browser's question. Before a page of another site may send a request, the browser asks, and names the page's headers. All headers are
-    /// allowed, as in Mastodon.
+    /// Responds to a CORS preflight request, in which the browser names the headers that a page of another site wants
+    /// to send. All headers are allowed, as in Mastodon.
     private static func permission(for request: Request) -> Response {
         let asked = request.headers[.accessControlRequestHeaders]
         return Response(
@@ -173,7 +174,7 @@ package struct GatewayResponder: Sendable {
                 .requestTimeout, "too-slow",
                 "a request's body must arrive at a rate of at least \(GatewayLimits.leastBytes) bytes in \(GatewayLimits.leastBytesSeconds) seconds"
             )
-        // The client hung up, so nobody reads this answer.
+        // The client hung up, so nobody reads this response.
         case is CancellationError: return .busy("the request was cancelled")
         default:
             logger.error("A request failed unexpectedly", metadata: ["error": "\(error)", "request_id": "\(id)"])
@@ -197,7 +198,7 @@ extension HTTPField.Name {
     static let secFetchSite = HTTPField.Name("Sec-Fetch-Site")!
 }
 
-/// The id by which a request is found in logs: the client's own, or one that is made here. Every answer carries it.
+/// The id by which a request is found in logs: the client's own, or one that is made here. Every response carries it.
 enum RequestID {
     /// Begins at a random number, so that another server, or this one after a restart, will hardly make the same ids.
     private static let made = Atomic<UInt64>(.random(in: 1 << 60..<1 << 63))

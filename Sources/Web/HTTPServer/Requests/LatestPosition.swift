@@ -1,8 +1,8 @@
 import Synchronization
 import TupleSpace
 
-/// The newest position that this server has sent to any client. Replies without their own position carry it. So a client that sends it back never
-/// sees an older state.
+/// The newest position that this server has sent to any client. Responses without their own position carry it. So a
+/// client that sends it back never sees an older state.
 package final class LatestPosition: Sendable {
     private let latest = Mutex(Position(index: 0, ordinal: 0))
 

@@ -1,6 +1,6 @@
 import HTTPTypes
 
-/// The pages of other sites that may send requests to a route, and read the answers (CORS).
+/// The pages of other sites that may send requests to a route, and read the responses (CORS).
 package enum OtherSites: Sendable {
     case none
     /// Pages that send a token.
@@ -20,7 +20,7 @@ package enum OtherSites: Sendable {
         }
     }
 
-    /// Whether this is a request with a token, or the browser's question before one.
+    /// Whether this is a request with a token, or the preflight request for one.
     private static func showsToken(_ request: HTTPRequest) -> Bool {
         guard request.method == .options else { return request.headerFields[.authorization] != nil }
         let announced = request.headerFields[.accessControlRequestHeaders]?.lowercased() ?? ""

@@ -7,7 +7,7 @@ package struct PlainPort: Sendable {
     let address: PublicAddress?
     /// The routes at the encrypted port.
     let routes: Routes
-    /// The answer to the challenge with this token, or nil if there is none.
+    /// The response to the challenge with this token, or nil if there is none.
     let challenge: @Sendable (_ token: String) async throws -> String?
 
     package init(

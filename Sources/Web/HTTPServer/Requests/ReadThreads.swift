@@ -3,8 +3,8 @@ import HTTPTypes
 import NIOCore
 import Synchronization
 
-/// Threads that make the answers for readers: pages, feeds, searches, drawn pictures. Writes, health checks and streams have other threads, so that
-/// they never wait for readers.
+/// Threads that make the responses for readers: pages, feeds, searches, drawn pictures. Writes, health checks and
+/// streams have other threads, so that they never wait for readers.
 ///
 /// The client addresses take turns, step by step. So an address that sends very many requests delays only itself.
 package final class ReadThreads: Sendable {

@@ -2,7 +2,8 @@ import Logging
 import Synchronization
 import WebBasics
 
-/// Notes what was refused, and to whom. Pages often answer a refusal with a status of their own, so the code that refuses must note it here.
+/// Notes what was refused, and to whom. Pages often report a refusal with a status of their own, so the code that
+/// refuses must note it here.
 package final class Refusal: Sendable {
     private struct State {
         var what: String?

@@ -16,7 +16,8 @@ package struct RequestContext: Sendable {
     package var query: [(name: String, value: String)] = []
     package var caller = Caller()
     package let refusal = Refusal()
-    /// Nil if all answers are made on the same threads, or if this answer is already being made on the readers' threads.
+    /// Nil if all responses are made on the same threads, or if this response is already being made on the readers'
+    /// threads.
     var readThreads: ReadThreads?
 
     package init(
@@ -27,7 +28,7 @@ package struct RequestContext: Sendable {
         path = Routes.withSingleSlashes(request.uri.path)
     }
 
-    /// Makes an answer, or a part of it, on the readers' threads, so that no write waits for it.
+    /// Makes a response, or a part of it, on the readers' threads, so that no write waits for it.
     /// - Throws: 429 if too many requests of this address wait there; otherwise the closure's error.
     package func amongReaders<Answer>(_ body: (RequestContext) async throws -> Answer) async throws -> Answer {
         guard let readThreads else { return try await body(self) }

@@ -17,9 +17,10 @@ package final class RequestLimits: Sendable {
         case signUp, delete, image
         /// Searches on the page.
         case search
-        /// Activities of other sites: of one that a follow links to this site, and of a stranger. Refused activities from one address.
+        /// Activities of other instances: of one that a follow links to this site, and of a stranger. Refused
+        /// activities from one address.
         case activity, strangeActivity, refusedActivity
-        /// Searches at other sites for people whom somebody's posts mention.
+        /// Searches at other instances for actors whom a user's posts mention.
         case mention
         /// Lines in the log about refused requests.
         case refusalLine

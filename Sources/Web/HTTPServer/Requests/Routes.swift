@@ -6,9 +6,10 @@ import WebBasics
 package struct Routes: Sendable {
     package typealias Handler = @Sendable (RequestContext) async throws -> Response
 
-    /// The threads on which answers are made.
+    /// The threads on which responses are made.
     package enum Threads: Sendable {
-        /// The threads that also serve writes, streams and health checks. They are for answers that cost next to nothing.
+        /// The threads that also serve writes, streams and health checks. They are for responses that cost next to
+        /// nothing.
         case shared
         /// The readers' threads (`ReadThreads`).
         case readers
@@ -100,7 +101,7 @@ package struct Routes: Sendable {
                 components: Self.components(pattern).map(Component.init), handler: handler))
     }
 
-    /// Serves documents at the URL of a page. Caches learn that the answer depends on the header `Accept`.
+    /// Serves documents at the URL of a page. Caches learn that the response depends on the header `Accept`.
     /// - answer: returns nil to let the page answer. It runs on the readers' threads.
     package mutating func onDocument(
         at pattern: String, if isWanted: @escaping @Sendable (_ accept: String) -> Bool,

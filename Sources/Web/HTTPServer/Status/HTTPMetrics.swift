@@ -1,6 +1,7 @@
 import Synchronization
 
-/// Counts the answers of the HTTP server. Routes count by their patterns, and all unknown methods as one, so that strangers cannot make new series.
+/// Counts the responses of the HTTP server. Routes count by their patterns, and all unknown methods as one, so that
+/// strangers cannot make new series.
 package final class HTTPMetrics: Sendable {
     private struct Key: Hashable {
         var method: String

@@ -17,8 +17,8 @@ package struct WebSocket: Sendable {
     /// Asks the client for a sign of life. A client that did not answer the last times loses its connection.
     package func ping() async throws { try await order(.ping) }
 
-    /// Tells the client that the connection ends, and closes it after the client's answer, or a second later. Text that is still being sent then
-    /// fails.
+    /// Tells the client that the connection ends, and closes it after the client's response, or a second later. Text
+    /// that is still being sent then fails.
     /// - isStopping: whether this server stops or is cut off, so that the client connects to another.
     package func close(isStopping: Bool = false) {
         channel.triggerUserOutboundEvent(

@@ -24,7 +24,7 @@ final class WebSocketHandler: ChannelDuplexHandler, RemovableChannelHandler {
     /// The beginning of a message of which more is to come.
     private var begun: ByteBuffer?
     private var pings = 0
-    /// The data of the client's latest ping, while the answer to an earlier one is being sent.
+    /// The data of the client's latest ping, while the response to an earlier one is being sent.
     private var pong: ByteBuffer?
     private var isPonging = false
     private var isClosing = false
@@ -143,7 +143,7 @@ final class WebSocketHandler: ChannelDuplexHandler, RemovableChannelHandler {
     }
 
     private func end(_ context: ChannelHandlerContext, answering frame: WebSocketFrame) {
-        // This frame is the answer to ours.
+        // This frame is the response to ours.
         guard !isClosing else { return context.close(promise: nil) }
         let written = context.eventLoop.makePromise(of: Void.self)
         written.futureResult.assumeIsolated().whenComplete { _ in context.close(promise: nil) }

@@ -21,7 +21,7 @@ struct NamingSpace: AdaptorSpace {
         Tuple([.string("users"), .map([.init(key: "everyone", value: .string(sharedDoor))])])
     }
 
-    /// Tuples that are part of the answer, but are in no space.
+    /// Tuples that are part of the response, but are in no space.
     private func derived(_ template: Template) async throws -> [Tuple] {
         var tuples = template.matches(users) ? [users] : []
         guard template.fields.count == 3, template.fields[1].matches(.string("server")) else { return tuples }

@@ -144,8 +144,8 @@ extension XMLRPCValue {
         text += "</value>"
     }
 
-    /// Writes a string. XML cannot contain most control characters, not even escaped. A string with one of them is sent as bytes, so that nothing is
-    /// lost, and nobody can use such a character to make an answer unreadable for others.
+    /// Writes a string. XML cannot contain most control characters, not even escaped. A string with one of them is sent
+    /// as bytes, so that nothing is lost, and nobody can use such a character to make a response unreadable for others.
     private static func write(_ string: String, to text: inout String) {
         guard string.unicodeScalars.allSatisfy(isCarried) else {
             return text += "<base64>\(Data(string.utf8).base64EncodedString())</base64>"

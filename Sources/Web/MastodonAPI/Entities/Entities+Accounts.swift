@@ -69,7 +69,7 @@ extension Entities {
             "roles": account.role == .user ? [] : [role(account.role)],
             "suspended": .bool(account.standing == .suspended),
             "fields": .array(fields),
-            // Whoever wants to be found can be in collections.
+            // Discoverable users can be in collections.
             "feature_approval": [
                 "automatic": preferences.isDiscoverable ? ["public"] : [], "manual": [],
                 "current_user": preferences.isDiscoverable ? "automatic" : "denied",
@@ -77,7 +77,8 @@ extension Entities {
         ]
     }
 
-    /// When the account was made. If the server of somebody elsewhere does not say so, this is a time at which there was the account.
+    /// When the account was made. If a remote user's instance does not say so, this is a time at which the account
+    /// existed.
     func created(_ account: Account) -> String {
         guard let person = account.remote else { return time(account.id) }
         return Timestamp.precise(milliseconds: person.created ?? person.fetched)
@@ -153,8 +154,9 @@ extension Entities {
         ]
     }
 
-    /// - isNew: whether the user has just followed the account. If it accepts everybody, its server will agree in a moment. So apps show at once that
-    ///   the user follows, as with Mastodon, and not a request that they would show until they ask again.
+    /// - isNew: whether the user has just followed the account. If it accepts everybody, its instance will agree in a
+    ///   moment. So apps show at once that the user follows, as with Mastodon, and not a request that they would show
+    ///   until they ask again.
     func relationship(of name: AccountName, to account: Account, isNew: Bool = false) -> JSON {
         let relationship = microblog.relationships.relationship(of: name, to: account.name)
         let isAccepted = isNew && relationship.hasAsked && account.remote?.approvesFollowers == false

@@ -3,7 +3,7 @@ import Microblog
 import TupleJSON
 import TupleSpace
 
-/// What only moderators see. Mastodon calls these entities `Admin::Account` and `Admin::Report`.
+/// Entities that only moderators see. Mastodon calls them `Admin::Account` and `Admin::Report`.
 extension Entities {
     /// The id of a role, as in a new Mastodon.
     static func id(of role: Account.Role) -> String {

@@ -16,7 +16,7 @@ extension Entities {
         return .object([state, .init("quoted_status_id", isKnown ? .string(quote.post.description) : .null)])
     }
 
-    /// Who may quote a post, and whether the reader may. Nobody approves quotes by hand here.
+    /// The quote policy of a post, and whether the reader may quote it. Nobody approves quotes by hand here.
     func quoteApproval(_ view: EntityCache.PostView) -> JSON {
         [
             "automatic": view.quotePolicy == .nobody ? [] : [.string(view.quotePolicy.rawValue)], "manual": [],

@@ -37,7 +37,8 @@ extension Entities {
             "sensitive": .bool(details.isSensitive || !details.warning.isEmpty),
             "spoiler_text": .string(details.warning),
             "visibility": .string(post.visibility.rawValue),
-            // Other servers do not name a language for each post, and a wrong one would hide the button that translates it.
+            // Other instances do not name a language for each post, and a wrong one would hide the button that
+            // translates it.
             "language": .text(
                 details.language ?? PostDetails.language(of: post.words)
                     ?? (post.remote == nil ? PostLanguages.usual : nil)),

@@ -30,9 +30,10 @@ final class EntityCache: Sendable {
         var view: PostView?
     }
 
-    /// What a post is to its reader. Few readers have marked a post, so it is the same for nearly all.
+    /// The reader's view of a post. Few readers have liked, boosted or bookmarked a post, so it is the same for nearly
+    /// all.
     struct PostView: Hashable, Sendable {
-        /// The answered post and its author. If the post is gone or hidden from the reader, its id stays secret.
+        /// The parent post and its author. If the post is gone or hidden from the reader, its id stays secret.
         var parent: TupleID?
         var parentAuthor: TupleID?
         var isFavourite: Bool

@@ -49,7 +49,7 @@ extension MastodonAPI {
                 "vapid_key": .string(Self.pushKey(try await microblog.database.clusterSecret())),
             ])
         }
-        // These requests show no token of an account.
+        // These requests carry no token of an account.
         let options = RouteOptions(isForPrograms: true, otherSites: .all, counting: .byAddress)
         routes.on(.post, "/oauth/token", options) { try await token($0) }
         routes.on(.post, "/oauth/revoke", options) { context in

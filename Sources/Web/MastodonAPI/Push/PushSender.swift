@@ -26,7 +26,7 @@ final class PushSender: Sendable {
     /// The name of this server.
     private let server: @Sendable () async -> String
     private let services = Mutex(PushServices())
-    /// The number of answers with each status.
+    /// The number of responses with each status.
     private let answers = Mutex<[String: Int]>([:])
 
     init(microblog: Microblog, http: OutgoingHTTP, log: PushLog, server: @escaping @Sendable () async -> String) {

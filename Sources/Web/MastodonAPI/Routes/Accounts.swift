@@ -25,7 +25,7 @@ extension MastodonAPI {
                 let pinned = try await microblog.accounts.pinned(by: account.name, for: call.reader)
                 return call.respond(.array(pinned.filter { page.contains($0.id) }.map(call.entities.status)))
             }
-            // Only the first page waits for another server.
+            // Only the first page waits for another instance.
             if account.remote != nil, call.reader != nil, let user = call.user, page == StatusPage(limit: page.limit) {
                 await microblog.federation.refresh(account.name, for: user)
             }

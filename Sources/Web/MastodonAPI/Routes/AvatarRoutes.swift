@@ -5,7 +5,7 @@ import HummingbirdCore
 import NIOCore
 import Synchronization
 
-/// Drawn pictures for people who have chosen none.
+/// Drawn avatars and headers for people who have chosen none.
 extension MastodonAPI {
     func addAvatars(to routes: inout Routes) {
         routes.on(.get, "/avatars/:file", .page) { context in

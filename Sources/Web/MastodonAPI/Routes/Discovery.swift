@@ -8,7 +8,7 @@ import NIOCore
 import TupleJSON
 import TupleSpace
 
-/// Lets programs that know only a host name find out what this server is, and find people by their full names.
+/// Lets programs that know only a host name find out what this instance is, and find people by their full names.
 extension MastodonAPI {
     func addDiscovery(to routes: inout Routes) {
         // Most programs take the first version that they know. Pages of other sites cannot read version 2.0. If Phanpy could, it would see that this is
@@ -44,7 +44,8 @@ extension MastodonAPI {
         let (counts, rule) = (microblog.site.counts(now: now), try await microblog.accounts.signUpRule())
         var response = Response.json([
             "version": .string(version), "software": ["name": "starling", "version": .string(Self.release)],
-            // The schema demands one from its list. Other servers see by WebFinger whether people here can be followed by ActivityPub.
+            // The schema demands one from its list. Other instances see by WebFinger whether local users can be
+            // followed by ActivityPub.
             "protocols": ["activitypub"],
             "services": ["inbound": [], "outbound": ["atom1.0", "rss2.0"]], "openRegistrations": .bool(rule == .open),
             "usage": [
@@ -62,13 +63,13 @@ extension MastodonAPI {
         return response
     }
 
-    /// Finds people of this server (RFC 7033).
+    /// Finds local users (RFC 7033).
     private func webFinger(_ context: RequestContext) async throws -> Response {
         guard let resource = context.query.first(where: { $0.name == "resource" })?.value, !resource.isEmpty else {
             throw APIError.malformed("'resource' is missing, such as acct:ann@\(context.origin.host)")
         }
         let site = try await federatedSite()
-        // Some servers accept the site's own actor only if they find it by its name, which is the host.
+        // Some instances accept the instance actor only if they find it by its name, which is the host.
         if let site, [site.actor, "acct:\(site.host)@\(site.host)"].contains(resource) {
             return Self.description(
                 of: "\(site.host)@\(site.host)", aliases: [site.actor], [Self.actorLink(site.actor)])
@@ -87,8 +88,9 @@ extension MastodonAPI {
             links + [site.map { Self.actorLink($0.person(account.name.text)) }].compactMap { $0 })
     }
 
-    /// The address under which other servers know the people here; nil if they cannot follow anybody now.
-    /// - Throws: 503 while this server does not know that yet. Others would remember for days that nobody here can be followed.
+    /// The address under which other instances know local users; nil if they cannot follow anybody now.
+    /// - Throws: 503 while this server does not know that yet. Other instances would remember for days that no local
+    ///   user can be followed.
     private func federatedSite() async throws -> SiteAddress? {
         // The index may also lack the person.
         guard microblog.index.isComplete else { throw APIError.busy("this server is starting") }

@@ -22,7 +22,7 @@ extension MastodonAPI {
         switch address {
         case .person(let name):
             guard let account = microblog.accounts.account(named: name) else {
-                // This site has a page for everybody elsewhere, too, even if nobody here knows them yet.
+                // This site has a page for every remote user, too, even one that it does not know yet.
                 guard name.isRemote, call.parameters.flag("resolve") else { return Results() }
                 return try await find(name.text, call, "read:search") ?? Results()
             }
@@ -34,7 +34,7 @@ extension MastodonAPI {
         }
     }
 
-    /// Finds the person or post with this full name or URL at another server.
+    /// Finds the person or post with this full name or URL at another instance.
     ///
     /// If there is none, the results are empty, and there is no error. Apps ask this for links that people tap, and open the link in a browser if they get
     /// nothing. Some would show the error first. The search on the page tells the reason.

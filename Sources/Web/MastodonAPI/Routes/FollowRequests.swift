@@ -6,7 +6,7 @@ import MicroblogHTTP
 import TupleJSON
 import TupleSpace
 
-/// People who wait until a user accepts them as followers, and servers that a user blocks.
+/// People who wait until a user accepts them as followers, and instances that a user blocks.
 extension MastodonAPI {
     func addFollowRequests(to routes: inout Routes) {
         on(&routes, .get, "/api/v1/follow_requests", needs: "read:follows") { call, user in

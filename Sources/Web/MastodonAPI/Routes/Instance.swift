@@ -13,7 +13,7 @@ extension MastodonAPI {
     /// Clients compare the number at the beginning with versions of Mastodon.
     static let version = "4.5.0+starling-\(release)"
 
-    /// Adds public information. Clients get it whatever token they show.
+    /// Adds public information. Clients get it whatever token they send.
     func addInstance(to routes: inout Routes) {
         func on(_ path: String, _ answer: @escaping Answer) {
             self.on(&routes, .get, "/api/\(path)", withAnyToken: true, answer)
@@ -56,7 +56,7 @@ extension MastodonAPI {
                         ]
                     }))
         }
-        // Mastodon gives the same answer if its admins have written none.
+        // Mastodon gives the same response if its admins have written none.
         on("v1/instance/terms_of_service") { _ in throw APIError.noRecord }
     }
 
@@ -146,7 +146,8 @@ extension MastodonAPI {
         ])
     }
 
-    /// Visitors can read the public timelines. Those of other servers are empty: posts from there are only on home timelines.
+    /// Visitors can read the public timelines. The one of remote posts is empty: such posts appear only on home
+    /// timelines.
     private static let openToAll: JSON = ["local": "public", "remote": "public"]
 
     /// The BlurHash of the file in `WebResources` (blurha.sh).

@@ -86,7 +86,7 @@ extension MastodonAPI {
 
     private func picture(_ context: RequestContext, isSmall: Bool) async throws -> Response {
         let key = context.query.first { $0.name == "key" }?.value
-        // Pages and clients have an address with a key if they need one. Programs may show a token instead.
+        // Pages and clients have an address with a key if they need one. Programs may send a token instead.
         let reader = try? await microblog.sessions.user(showing: context.applicationToken)?.name
         guard let id = UInt64(context.parameter("id")),
             let found = try await microblog.pictures.findPicture(TupleID(id), key: key, for: reader)
@@ -100,8 +100,9 @@ extension MastodonAPI {
         return Self.response(try await microblog.pictures.open(found, isSmall: isSmall), headers)
     }
 
-    /// A picture hardly ever changes, but it may be deleted, or may be visible only to some people. So clients must ask again after some minutes. The
-    /// pictures of profiles are for everybody, and beside each post, so they are kept for a day. The policy prevents that the file runs any script.
+    /// A picture hardly ever changes, but it may be deleted, or may be visible only to some people. So clients must ask
+    /// again after some minutes. Avatars and headers are for everybody, and beside each post, so they are kept for a
+    /// day. The policy prevents that the file runs any script.
     private static func headers(_ tag: String, _ picture: FoundPicture) -> HTTPFields {
         let time = picture.isOnProfile ? "max-age=86400" : "max-age=600, must-revalidate"
         return [

@@ -6,7 +6,7 @@ import Microblog
 import TupleJSON
 import TupleSpace
 
-/// Trends, the directory, suggestions and search. `Finding.swift` has what an address leads to.
+/// Trends, the directory, suggestions and search. `Finding.swift` resolves addresses.
 extension MastodonAPI {
     func addSearch(to routes: inout Routes) {
         on(&routes, .get, "/api/v1/trends/statuses") { call in
@@ -152,8 +152,8 @@ extension MastodonAPI {
         return results
     }
 
-    /// The accounts for a search that may have asked another server.
-    /// - found: what that server has; nil if it was not asked.
+    /// The accounts for a search that may have asked another instance.
+    /// - found: what that instance has; nil if it was not asked.
     private func accounts(_ found: Results?, like text: String, _ limit: Int, _ call: Call) -> [Account] {
         if let accounts = found?.accounts, !accounts.isEmpty { return accounts }
         // While somebody types a name, it leads nowhere yet, but people whom this server knows may match it. If an app wants only one account, it will take
@@ -161,7 +161,7 @@ extension MastodonAPI {
         return found != nil && limit == 1 ? [] : accounts(like: text, limit, call)
     }
 
-    /// Finds accounts that this server knows. `bob@here` is bob, and `bob@elsewhere` is somebody at that server.
+    /// Finds accounts that this instance knows. `bob@here` is the local bob, and `bob@b.example` is a remote user.
     private func accounts(like text: String, _ limit: Int, _ call: Call) -> [Account] {
         let name = call.context.origin.localName(text) ?? AccountName(text).plain
         // Apps look people up by name to take back a block, too.
@@ -173,6 +173,6 @@ extension MastodonAPI {
 }
 
 extension MastodonAPI.Call {
-    /// Whether a search may ask other servers. Everybody whom the user follows is known here.
+    /// Whether a search may ask other instances. Everybody whom the user follows is known here.
     fileprivate var wantsStrangers: Bool { parameters.flag("resolve") && !parameters.flag("following") }
 }

@@ -185,7 +185,7 @@ extension MastodonAPI {
         return details
     }
 
-    /// Makes a repeated request with the same key return the same answer, so that nothing is posted twice.
+    /// Makes a repeated request with the same key return the same response, so that nothing is posted twice.
     private static func key(_ call: Call, _ user: SignedInUser) -> IdempotencyKey? {
         guard let key = call.context.request.headers[.idempotencyKey], (1...200).contains(key.utf8.count) else {
             return nil

@@ -6,7 +6,8 @@ import MicroblogHTTP
 import TupleJSON
 import TupleSpace
 
-/// A thread that an app has read while its other posts were still coming from their servers. Mastodon calls this an async refresh.
+/// A thread that an app has read while its other posts were still coming from their instances. Mastodon calls this an
+/// async refresh.
 ///
 /// Its id contains everything that is needed to answer later questions about it. So any server can answer them, and none has to remember anything.
 struct ThreadRefresh: Equatable {

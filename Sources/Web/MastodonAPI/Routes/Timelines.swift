@@ -13,7 +13,7 @@ extension MastodonAPI {
             try await keeping(for: user, call) { try await list($0, .homeInApps, of: user) }
         }
         onKept(&routes, "/api/v1/timelines/public") { call in
-            // Posts from other servers are only on the home timelines of those who follow their authors.
+            // Posts from other instances are only on the home timelines of those who follow their authors.
             if call.parameters.flag("remote") { return call.respond([]) }
             return try await list(call, .some(try call.conditions))
         }

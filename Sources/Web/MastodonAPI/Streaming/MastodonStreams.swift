@@ -94,7 +94,7 @@ package final class MastodonStreams: Sendable {
                 state.withLock { _ = $0.moving.insert(id) }
                 return
             }
-            // Posts from elsewhere are on no public timeline.
+            // Remote posts are on no public timeline.
             let wasPublic = readers == nil && microblog.federation.person(author) == nil
             // Do not report the deletion to people who could not see the post. The id would tell them when it was written.
             tell(StreamEvent("delete", word: id.description), listeners) { audience in
@@ -204,7 +204,8 @@ package final class MastodonStreams: Sendable {
             var (status, reader) = (own == nil ? common : nil, own)
             if status == nil {
                 status = try? await microblog.timelines.status(id, for: audience.reader)
-                // If the post is an answer, only some readers can see the answered post, so this status is not for everybody.
+                // If the post is a reply, only some readers can see the parent post, so this status is not for
+                // everybody.
                 if own == nil, status?.original.post.parent == nil { common = status } else { reader = audience.reader }
             }
             guard let status, !status.isHidden(in: audience.stream.place) else { continue }

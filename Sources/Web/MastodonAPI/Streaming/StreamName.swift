@@ -9,7 +9,7 @@ enum StreamName: Hashable, Sendable {
     case user(AccountName, withNotifications: Bool)
     case notifications(AccountName)
     case everybody(onlyMedia: Bool)
-    /// Posts from other servers. The stream is empty, because these are only on home timelines.
+    /// Posts from other instances. The stream is empty, because these are only on home timelines.
     case elsewhere
     case hashtag(String)
     /// A user's list of people.
@@ -17,7 +17,8 @@ enum StreamName: Hashable, Sendable {
     case direct(AccountName)
 
     /// - name: Mastodon's name, such as `public:local`.
-    /// - tag, list: the hashtag or the list's id, for streams that need it.
+    /// - tag: the hashtag, for streams that need one.
+    /// - list: the id of the list, for streams that need one.
     /// - Throws: an error if the name is wrong, or the caller may not read the stream.
     init(_ name: String, tag: String?, list: String?, for call: MastodonAPI.Call) throws {
         switch name {

@@ -2,7 +2,8 @@ import HTTPServer
 import Microblog
 
 extension RequestOrigin {
-    /// Shortens `@bob@here` to `@bob`, so that bob is notified. People write the long form if they are used to other servers.
+    /// Shortens `@bob@here` to `@bob`, so that bob is notified. People write the long form if they are used to other
+    /// instances.
     package func withLocalNames(_ message: String) -> String {
         var (plain, place) = ("", message.startIndex)
         for case .handle(let name, let host) in MessagePart.parts(of: message)
@@ -13,8 +14,8 @@ extension RequestOrigin {
         return plain + message[place...]
     }
 
-    /// The name in `bob`, `@bob`, `bob@here` or `acct:bob@here`; nil for somebody at another server. Phones add a space after each word, so spaces
-    /// are trimmed.
+    /// The name in `bob`, `@bob`, `bob@here` or `acct:bob@here`; nil for a remote user. Phones add a space after each
+    /// word, so spaces are trimmed.
     package func localName(_ text: String) -> AccountName? {
         let (text, scheme) = (text.trimmed, "acct:")
         let name = text.dropFirst(text.lowercased().hasPrefix(scheme) ? scheme.count : 0).drop { $0 == "@" }

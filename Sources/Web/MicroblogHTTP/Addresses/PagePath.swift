@@ -28,7 +28,8 @@ package enum PagePath {
 
     // MARK: - Ids
 
-    /// The permanent id (`uri`) by which programs, and later other servers, know a person. It leads to the page, even if the page's path changes.
+    /// The permanent id (`uri`) by which programs, and later other instances, know a person. It leads to the page, even
+    /// if the page's path changes.
     package static func id(ofPerson name: AccountName) -> String { "/users/\(PercentCoding.encode(name.text))" }
 
     package static func id(ofPost id: TupleID) -> String { "/posts/\(id)" }

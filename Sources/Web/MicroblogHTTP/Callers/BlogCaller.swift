@@ -7,7 +7,7 @@ package enum BlogCaller: CallerIdentity {
     case user(SignedInUser)
     /// An app that uses the Mastodon API for itself, and not for a user.
     case application(ClientApplication)
-    /// A client that shows a token of the Mastodon API that is not valid, or no longer.
+    /// A client that sends a token of the Mastodon API that is not valid, or no longer.
     case unknownToken
 
     package var userName: String? { if case .user(let user) = self { user.name.text } else { nil } }

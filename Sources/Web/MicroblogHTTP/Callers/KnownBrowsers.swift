@@ -2,8 +2,8 @@ import HTTPServer
 import Microblog
 import Sodium
 
-/// Browsers in which somebody signed in before. They keep a signed cookie that says so, without a name in it. Wrong passwords from elsewhere do not
-/// lock out people who use such a browser.
+/// Browsers in which somebody signed in before. They keep a signed cookie that says so, without a name in it. Wrong
+/// passwords from other browsers do not lock out people who use such a browser.
 extension WebSessions {
     private static let seconds: UInt64 = 180 * 86_400
     /// The maximum number of people who share a browser. If there are more, the first is forgotten.

@@ -7,7 +7,8 @@ package struct PasswordGuard: Sendable {
     /// A person whose password is checked.
     package enum Claimant: Sendable {
         /// Somebody who signs in.
-        /// - browser: the number of a browser in which this name signed in before. It has its own count, so attempts elsewhere do not lock it out.
+        /// - browser: the number of a browser in which this name signed in before. It has its own count, so attempts in
+        ///   other browsers do not lock it out.
         case stranger(name: AccountName, browser: String? = nil)
         /// Somebody who is signed in, and must repeat the password.
         case user(SignedInUser)

@@ -8,7 +8,7 @@ final class SessionRenewals: Sendable {
     enum Step: Equatable {
         case nothing
         case renew
-        /// The session was renewed a moment ago. Its first request may have been one whose answer has no cookies.
+        /// The session was renewed a moment ago. Its first request may have been one whose response has no cookies.
         case repeatCookie
     }
 

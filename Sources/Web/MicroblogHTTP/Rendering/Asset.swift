@@ -32,7 +32,7 @@ package struct Asset: Sendable {
     package var url: String { "/assets/\(name)?v=\(digest)" }
 
     package static let script = Asset("starling.js", "text/javascript; charset=utf-8", PageScript.bytes)
-    /// The service worker. It gets clicks past a dead machine, and shows a page of ours when no server answers.
+    /// The service worker. It gets clicks past a dead machine, and shows a page of ours when no server responds.
     package static let worker = Asset("worker.js", "text/javascript; charset=utf-8", PageScript.worker)
     package static let bird = Asset("starling.svg", "image/svg+xml", Resource.bytes("starling.svg"))
     /// The manifest for people who install the page as an app on their phone.

@@ -5,7 +5,7 @@ extension Avatar {
     package static func inline(for name: String) -> String {
         let look = Look(of: name)
         let dots = look.speckles.filter { speckle in
-            // The letter and the edge of the circle leave no room for the others.
+            // The letter and the edge of the circle leave no space for the other speckles.
             (11.0...19.0).contains(hypot(Double(speckle.x - 20), Double(speckle.y - 20)))
         }.map { "M\($0.x) \($0.y)h0" }
         let letter = name.uppercased().first.flatMap { letters[$0] } ?? ""

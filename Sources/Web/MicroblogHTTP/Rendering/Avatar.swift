@@ -1,4 +1,4 @@
-/// The picture of people who chose none: speckles that depend only on the name, and the name's first character.
+/// The avatar of people who chose none: speckles that depend only on the name, and the name's first character.
 package enum Avatar {
     /// The properties that differ from name to name. The picture is 40 units high.
     struct Look {
@@ -54,7 +54,7 @@ package enum Avatar {
         return file(drawing, look.hue)
     }
 
-    /// The picture above the profile of people who chose none: the same speckles, 720 by 240 pixels.
+    /// The header picture of people who chose none: the same speckles, 720 by 240 pixels.
     package static func header(for name: String) -> [UInt8] {
         let look = Look(of: name, width: 120)
         var drawing = SoftDrawing(width: 120, height: 40)

@@ -12,11 +12,12 @@ package struct EmbeddedPost: Sendable {
 
     /// - Parameters:
     ///   - origin: the beginning of this site's addresses.
-    ///   - width, height: the room on the other page; nil for as much as needed.
+    ///   - width, height: the space on the other page; nil for as much as needed.
     package init(_ status: Status, at origin: String, within width: Int? = nil, _ height: Int? = nil) {
         let (id, author, post) = status.original
         self.width = max(1, width ?? Self.usualWidth)
-        // Without a script on the other page, the frame cannot follow its content. If the text needs more room, the frame scrolls.
+        // Without a script on the other page, the frame cannot follow its content. If the text needs more space, the
+        // frame scrolls.
         let lineLength = max(10, self.width / 9)
         let lines = post.words.split(separator: "\n", omittingEmptySubsequences: false).reduce(0) {
             $0 + 1 + $1.count / lineLength

@@ -1,9 +1,9 @@
 import Microblog
 
-/// The text of posts for readers outside our pages: apps and other servers.
+/// The text of posts for readers outside our pages: apps and other instances.
 extension MessageHTML {
-    /// The post's text. If it does not name the topic, a hashtag is added, so that readers elsewhere see it, too. Answers inherit their topic, which
-    /// readers know from the answered post. `hashtags` has it in any case.
+    /// The post's text. If it does not name the topic, a hashtag is added, so that apps and other instances see it,
+    /// too. Replies inherit their topic, which readers know from the parent post. `hashtags` has it in any case.
     /// - parts: those of the text.
     package static func text(
         of post: PostContent, _ parts: [MessagePart], isAnswer: Bool, origin: String
@@ -26,8 +26,8 @@ extension MessageHTML {
         parts.compactMap { if case .hashtag(let word) = $0 { String(word) } else { nil } }
     }
 
-    /// A link to the quoted post, for apps and servers that do not know quotes. All others hide this paragraph.
-    /// - elsewhere: the page of the quoted post, if that is on another server.
+    /// A link to the quoted post, for apps and instances that do not know quotes. All others hide this paragraph.
+    /// - elsewhere: the page of the quoted post, if that is on another instance.
     package static func quoteLink(_ post: PostContent, elsewhere: String? = nil, origin: String) -> String {
         guard let quote = post.quote, quote.isReadable || elsewhere != nil else { return "" }
         let address = elsewhere ?? origin + PagePath.post(quote.post, by: quote.author)
@@ -35,10 +35,11 @@ extension MessageHTML {
         return "<p class=\"quote-inline\">\(line([.text("RE: "), .link(address[...])], origin: origin))</p>"
     }
 
-    /// The whole post for other servers, which know neither our polls nor our quotes. The options of a poll follow the text, and a link leads there.
+    /// The whole post for other instances, which know neither our polls nor our quotes. The options of a poll follow
+    /// the text, and a link leads there.
     /// - Parameters:
     ///   - page: the address of the post's page.
-    ///   - quotedPage: that of the quoted post, if that is on another server.
+    ///   - quotedPage: that of the quoted post, if that is on another instance.
     package static func document(
         _ post: PostContent, isAnswer: Bool, page: String, quotedPage: String? = nil, origin: String
     ) -> String {

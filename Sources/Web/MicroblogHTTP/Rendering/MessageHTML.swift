@@ -12,7 +12,7 @@ package enum MessageHTML {
             case .hashtag(let word): "<a href=\"\(path(ofTopic: String(word)))\">#\(escape(word))</a>"
             case .mention(let name): path(of: name, people).map { "<a href=\"\($0)\">@\(name)</a>" } ?? "@\(name)"
             case .handle(let name, let host):
-                // People who are known here have a page here.
+                // Remote users whom this instance knows have a local page.
                 person(name, host, people).flatMap { PagePath.person($0.name) }.map {
                     "<a href=\"\($0)\">@\(name)@\(escape(host))</a>"
                 } ?? handle(name, host)
@@ -20,7 +20,7 @@ package enum MessageHTML {
         }.joined()
     }
 
-    /// A person at another server, if they are among these people.
+    /// The remote user with this name, if they are among these people.
     private static func person(_ name: Substring, _ host: Substring, _ people: [Account]) -> Account? {
         guard people.contains(where: { $0.remote != nil }) else { return nil }
         let whole = "\(name)@\(host)".lowercased()
@@ -41,7 +41,7 @@ package enum MessageHTML {
         link(to: String(address), escape(address), more: more)
     }
 
-    /// Links to somebody at another server, by the path that most servers use.
+    /// Links to a remote user, by the path that most instances use.
     private static func handle(_ name: Substring, _ host: Substring, more: String = "") -> String {
         link(to: "https://\(host)/@\(name)", "@\(name)@\(escape(host))", more: more)
     }
@@ -77,7 +77,7 @@ package enum MessageHTML {
                     "<span class=\"h-card\"><a href=\"\(origin)\($0)\" class=\"u-url mention\">@<span>\(name)</span></a></span>"
                 } ?? "@\(name)"
             case .handle(let name, let host):
-                // Apps and other servers recognize the person by the address that the person's own server gives.
+                // Apps and other instances recognize the person by the address that the person's own instance gives.
                 person(name, host, people)?.remotePage.map { address in
                     "<span class=\"h-card\"><a href=\"\(escape(address))\" class=\"u-url mention\">@<span>\(name)</span></a></span>"
                 } ?? handle(name, host, more: "target=\"_blank\" ")

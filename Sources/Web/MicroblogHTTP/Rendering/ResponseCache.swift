@@ -4,16 +4,16 @@ import Microblog
 import Synchronization
 import TupleSpace
 
-/// The key of an answer in `ResponseCache`.
+/// The key of a response in `ResponseCache`.
 package struct AnswerAddress: Hashable, Sendable {
-    /// The URL with its whole query, however long, so that nobody gets the answer of another address.
+    /// The URL with its whole query, however long, so that nobody gets the response of another address.
     private let url: String
     private let language: String
     private let session: TokenDigest?
 
     /// - Parameters:
-    ///   - language: the answer's language, if it exists in several.
-    ///   - session: the session that gets the answer, if the answer is not the same for everybody.
+    ///   - language: the response's language, if it exists in several.
+    ///   - session: the session that gets the response, if the response is not the same for everybody.
     package init(_ context: RequestContext, language: String = "", session: TokenDigest? = nil) {
         let uri = context.request.uri
         url = "\(context.origin.baseURL)\(uri.path)?\(uri.query ?? "")"
@@ -21,16 +21,17 @@ package struct AnswerAddress: Hashable, Sendable {
     }
 }
 
-/// Keeps answers for the next time that the same is asked: those to people who are not signed in for everybody, and others for one session. An answer
-/// is used only while the microblog's index has not changed since the answer was begun. So nobody sees posts that were edited, deleted or closed
-/// meanwhile, and a change of somebody's rights, blocks, mutes or filters counts at once.
+/// Keeps responses for the next time that the same is asked: those to people who are not signed in for everybody, and
+/// others for one session. A response is used only while the microblog's index has not changed since the response was
+/// begun. So nobody sees posts that were edited, deleted or closed meanwhile, and a change of somebody's rights,
+/// blocks, mutes or filters counts at once.
 package final class ResponseCache<Answer: Sendable>: Sendable {
     private struct Entries {
         var revision: UInt64 = 0
         var answers: [AnswerAddress: (answer: Answer, end: ContinuousClock.Instant)] = [:]
     }
 
-    /// Answers contain the time and the list of servers, so they are kept only briefly.
+    /// Responses contain the time and the list of servers, so they are kept only briefly.
     private let lifetime = Duration.seconds(5)
     private let limit = 100
 
@@ -47,7 +48,7 @@ package final class ResponseCache<Answer: Sendable>: Sendable {
         return found.answer
     }
 
-    /// - revision: the index's revision before any data of the answer was read.
+    /// - revision: the index's revision before any data of the response was read.
     package func keep(_ answer: Answer, at address: AnswerAddress, revision: UInt64) {
         entries.withLock { entries in
             if revision > entries.revision { entries = Entries(revision: revision) }

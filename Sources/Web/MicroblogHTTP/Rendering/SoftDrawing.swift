@@ -26,7 +26,7 @@ struct SoftDrawing {
         cover(x, y, reach: radius, { hypot($0, $1) - radius }) { $0 = min($0, UInt8(Self.steps) - $1) }
     }
 
-    /// - x, y: the middle of the letter.
+    /// Draws a stroke of the letter whose middle is at `x`, `y`.
     mutating func add(_ stroke: LetterStroke, x: Double, y: Double) {
         cover(x, y, reach: LetterStroke.reach, stroke.distance) { pixel, covered in
             if covered > 0 { pixel = max(pixel, 8 + covered) }

@@ -1,8 +1,8 @@
 import TupleSpace
 
-/// The store for one request in a session. A change is a command under the request's own number, so it is done once, however often and to whichever
-/// server the request is sent. A taken tuple belongs to the session until the client acknowledges or releases it. So `acknowledge` and `release`,
-/// which routes call after a reply, do nothing here.
+/// The store for one request in a session. A change is a command under the request's own number, so it is done once,
+/// however often and to whichever server the request is sent. A taken tuple belongs to the session until the client
+/// acknowledges or releases it. So `acknowledge` and `release`, which routes call after a response, do nothing here.
 struct CommandInSession: TupleStore {
     let store: any TupleStore
     let header: CommandHeader

@@ -3,7 +3,7 @@ import TupleJSON
 import TupleSpace
 
 extension RequestFields {
-    /// The time-out in milliseconds; nil if it is absent.
+    /// The timeout in milliseconds; nil if it is absent.
     mutating func sessionTimeout() throws(APIError) -> UInt64? {
         let seconds: Double
         switch remove("timeout") {

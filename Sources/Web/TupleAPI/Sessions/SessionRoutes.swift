@@ -6,7 +6,7 @@ import TupleJSON
 import TupleSpace
 
 extension TupleRoutes {
-    /// The session's time-out in milliseconds if the client sets none.
+    /// The session's timeout in milliseconds if the client sets none.
     private static let usualTimeout: UInt64 = 60_000
 
     /// The routes for a request that may be in a session. Their store sends the command under the request's number in that session.
@@ -68,7 +68,7 @@ extension TupleRoutes {
             return try await store.perform(.leave(failureTuples), under: header).position
         } catch {
             switch error.code {
-            // The client sent the request again after it had received the first answer.
+            // The client sent the request again after it had received the first response.
             case .alreadyAcknowledged: return positions.value(atLeast: nil)
             // The client can send the request again.
             case .outcomeUnknown, .busy, .noLeader, .diskFull: break

@@ -100,7 +100,7 @@ extension WebPages {
         return show(form, status: status)
     }
 
-    /// What a refused form's page says. Nil for errors about which the user can do nothing there.
+    /// The message on the page of a refused form. Nil for errors about which the user can do nothing there.
     private static func problem(_ error: any Error, _ say: Language) -> (text: String, status: HTTPResponse.Status)? {
         switch error {
         case let problem as BlogError where problem.kind != .signedOut:

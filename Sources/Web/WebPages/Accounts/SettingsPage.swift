@@ -11,7 +11,7 @@ enum SettingsPage: String, CaseIterable {
     /// Muted and blocked people.
     case hidden = "/account/muted"
     case data = "/account/your-data"
-    /// From another server, or to one.
+    /// From another instance, or to one.
     case moving = "/account/moving"
 
     fileprivate func label(_ say: Language) -> String {

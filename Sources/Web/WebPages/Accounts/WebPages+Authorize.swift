@@ -61,7 +61,7 @@ extension WebPages {
     }
 
     private struct Wish {
-        /// Says where the answer goes. The application's name proves nothing, because anybody can choose it.
+        /// Says where the authorization is sent. The application's name proves nothing, because anybody can choose it.
         func destination(_ say: Language) -> String {
             guard redirect != ClientApplication.outOfBand else {
                 return say("You will get a code to paste into the app.")
@@ -76,7 +76,7 @@ extension WebPages {
         var state: String
         var challenge: String
 
-        /// The application's address, with the answer in the query.
+        /// The application's address, with the response in the query.
         func answer(_ text: String) -> String {
             let state = state.isEmpty ? "" : "&state=\(PercentCoding.encode(state))"
             return redirect + (redirect.contains("?") ? "&" : "?") + text + state
@@ -94,7 +94,7 @@ extension WebPages {
             return "/login?other=yes&back=\(PercentCoding.encode("/oauth/authorize?\(query)"))"
         }
 
-        /// The request's parameters, which the form sends again with the answer.
+        /// The request's parameters, which the form sends again with the response.
         var parameters: [(String, String)] {
             [
                 ("client_id", id), ("redirect_uri", redirect), ("scope", scopes.text), ("state", state),

@@ -202,7 +202,7 @@ extension WebPages {
 }
 
 extension Avatar {
-    /// The picture of a person who may have no account, or no longer has one.
+    /// The avatar of a person who may have no account, or no longer has one.
     fileprivate static func url(named name: AccountName, _ account: Account?) -> String {
         account.map { url(of: $0) } ?? "/avatars/\(PercentCoding.encode(name.text)).png"
     }
@@ -234,7 +234,7 @@ struct ModerationView: FramedView {
         /// Nil if the person has no account.
         var url: String?
         var history: String
-        /// Whether the account is on another server. Then the person never signs in here.
+        /// Whether the account is on another instance. Then the person never signs in here.
         var isElsewhere: Bool
         var isSuspended: Bool
         /// Moderators can suspend people with a lower role, admins everybody except themselves.

@@ -5,7 +5,7 @@ import Localization
 import Microblog
 import MicroblogHTTP
 
-/// Guides people who bring their followers from another server, or take them along to one.
+/// Guides people who bring their followers from another instance, or take them along to one.
 extension WebPages {
     func addMoving(to routes: inout Routes) {
         let path = SettingsPage.moving.rawValue
@@ -80,7 +80,7 @@ extension WebPages {
 }
 
 struct MovingView: FramedView {
-    /// An account elsewhere that may move here.
+    /// A remote account that may move here.
     struct Alias: Sendable {
         var name: String
         /// Says how many followers have come from there.
@@ -89,7 +89,7 @@ struct MovingView: FramedView {
 
     var frame: Frame
     var settings: SettingsHead
-    /// The user's full name, by which other servers find them; nil if this site does not federate.
+    /// The user's full name, by which other instances find them; nil if this site does not federate.
     var name: String?
     var aliases: [Alias]
     let hasAliases: Bool

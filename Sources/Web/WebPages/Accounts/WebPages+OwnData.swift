@@ -93,7 +93,7 @@ extension WebPages {
         return Response(status: .ok, headers: headers, body: body)
     }
 
-    /// The user whose access token the program shows.
+    /// The user whose access token the program sends.
     private func owner(_ context: RequestContext, _ scope: String) throws -> SignedInUser {
         guard let user = context.user else {
             throw APIError.unauthorized("unauthorized", "The access token is invalid")

@@ -17,7 +17,7 @@ extension WebPages {
                 context, upTo: GatewayLimits.sentPicturesBytes,
                 uploadsTo: try sender.map { try microblog.pictures.uploads.request(by: $0.name) })
             return try await reply(to: context, form, showing: profilePage) { user, form in
-                // The home page has a form for the picture alone, and leads back there.
+                // The home page has a form for the avatar alone, and leads back there.
                 FlashMessage(
                     try await saveProfile(form, of: user, Self.language(context)), address: form["back"].map(Self.own))
             }

@@ -4,7 +4,7 @@ import Microblog
 import MicroblogHTTP
 import WebBasics
 
-/// What `federation.mustache` shows.
+/// The view for `federation.mustache`.
 struct FederationView: FramedView {
     struct Silent: Sendable {
         var host: String
@@ -22,7 +22,7 @@ struct FederationView: FramedView {
 
     struct Rule: Sendable {
         var host: String
-        /// Such as `Limited · no pictures`.
+        /// The rule in words, such as `Limited · no pictures`.
         var words: String
         var comment: String?
         var editURL: String
@@ -64,14 +64,14 @@ struct FederationView: FramedView {
     /// Whether admins decided anything yet. Before that, there are no figures.
     var isKnown: Bool
     var heading: String
-    /// What happens when the admin presses the button.
+    /// Says what happens when the admin presses the button.
     var advice: String?
     var problems: [String]
     /// Whether the button can work now.
     var canTurnOn: Bool
     var followers: String
     var waiting: String
-    /// A sentence about acts that are retried one by one.
+    /// A sentence about activities that are retried one by one.
     var late: String?
     var silent: [Silent]
     let hasSilent: Bool

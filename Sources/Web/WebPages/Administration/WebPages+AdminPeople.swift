@@ -72,7 +72,7 @@ extension WebPages {
             token: viewer.formToken, problem: outcome.problem, sought: text, before: before?.description ?? "",
             people: found.map { account in
                 let count = microblog.accounts.counts(of: account.name).posts
-                // Whoever looks after the place is suspended on their own page, and not by a slip here.
+                // Moderators and admins are suspended on their own page, so that a slip in this list cannot do it.
                 let isOrdinary = account.role == .user
                 return .init(
                     name: account.displayName ?? account.name.text, user: account.name.text,

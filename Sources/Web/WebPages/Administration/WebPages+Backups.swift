@@ -72,7 +72,7 @@ extension WebPages {
         return response
     }
 
-    /// What the loss of a server would cost now.
+    /// Says what the loss of a server would cost now.
     private static func risk(_ status: ClusterStatus, _ say: Language) -> String {
         if status.voters.count == 1 {
             return say("There is one server. If its disk is lost, only a backup on another disk brings the site back.")
@@ -327,7 +327,7 @@ struct BackupsView: FramedView {
     /// Why the last attempt to make a backup failed.
     var failure: String?
     var isWorking: Bool
-    /// What the loss of a server would cost.
+    /// Says what the loss of a server would cost.
     var risk: String
     /// Whether the last backup is gone.
     var isLost = false

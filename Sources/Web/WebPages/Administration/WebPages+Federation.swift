@@ -8,7 +8,7 @@ import Microblog
 import MicroblogHTTP
 import TupleSpace
 
-/// The page where admins turn federation on and off, block servers, and see which servers do not answer.
+/// The page where admins turn federation on and off, block instances, and see which instances are unreachable.
 extension WebPages {
     func addFederation(to routes: inout Routes) {
         let path = AdminPage.federation.rawValue
@@ -77,7 +77,8 @@ extension WebPages {
         try await federationPage([:], viewer, outcome)
     }
 
-    /// - query: `q` is a text that the admin looks for among the rules, `after` the last server on the page before, and `rule` the one to change.
+    /// - query: `q` is a text that the admin looks for among the rules, `after` the last instance on the page before,
+    ///   and `rule` the one to change.
     private func federationPage(
         _ query: [String: String], _ viewer: Viewer, _ outcome: FormOutcome
     ) async throws -> Response {
@@ -95,9 +96,9 @@ extension WebPages {
 
     private static let rulesPerPage = 50
 
-    // MARK: - People elsewhere on other pages
+    // MARK: - Remote users on other pages
 
-    /// Blocks a person on another server, or ends that. Moderators use the same buttons as for people here.
+    /// Blocks a remote user, or ends that. Moderators use the same buttons as for local users.
     func suspend(
         elsewhere name: AccountName, _ isSuspended: Bool, by user: SignedInUser, _ form: Parameters, _ say: Language
     ) async throws -> FlashMessage {
@@ -108,7 +109,8 @@ extension WebPages {
                 : say("\(name.text) is no longer blocked."))
     }
 
-    /// Lets somebody who reports a person on another server tell the moderators there, too. Returns nil for people here.
+    /// Lets a user who reports a remote user forward the report to that instance's moderators. Returns nil for local
+    /// users.
     func choiceToForward(reportAbout account: Account, _ say: Language) -> FormPage.Field? {
         guard let server = microblog.moderation.instanceToNotify(about: account.name) else { return nil }
         var field = FormPage.Field(
@@ -118,7 +120,8 @@ extension WebPages {
         return field
     }
 
-    /// The address of the person's own page, for visitors who are not signed in. They see people elsewhere only in conversations.
+    /// The address of the person's own page, for visitors who are not signed in. They see remote users only in
+    /// conversations.
     func remotePage(of timeline: Timeline, _ viewer: Viewer) -> Response? {
         guard viewer.user == nil, case .user(let name) = timeline,
             let page = microblog.accounts.account(named: name)?.remotePage

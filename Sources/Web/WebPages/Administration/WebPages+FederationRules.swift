@@ -9,7 +9,7 @@ import MicroblogHTTP
 import NIOCore
 import TupleSpace
 
-/// Files with rules for other servers: import with a preview, and export.
+/// Files with rules for other instances: import with a preview, and export.
 extension WebPages {
     func addRuleLists(to routes: inout Routes) {
         let path = AdminPage.federation.rawValue
@@ -37,7 +37,8 @@ extension WebPages {
         }
     }
 
-    /// What the form says about a server. A new rule keeps what the form does not mention. If the form showed the present rule, it says everything.
+    /// The change to an instance's rule that the form asks for. A new rule keeps what the form does not mention. If the
+    /// form showed the present rule, it says everything.
     static func change(_ form: Parameters) -> RuleChange {
         let isShown = form["shown"]?.isEmpty == false
         let comment = form["comment"] ?? ""
@@ -48,8 +49,8 @@ extension WebPages {
         return change
     }
 
-    /// Asks whether to block a server, because the follows that this ends never come back.
-    /// - Returns: nil if the form wants no question, for other rules, and if nobody here loses anybody.
+    /// Asks whether to block an instance, because the follows that this ends never come back.
+    /// - Returns: nil if the form wants no question, for other rules, and if no local user loses a follow.
     func question(before form: Parameters, _ viewer: Viewer, _ user: SignedInUser) async throws -> FormPage? {
         let host = (form["host"] ?? "").trimmed
         guard form["asks"] == "yes", isFederated, Self.change(form).kind == .block, !host.isEmpty else { return nil }

@@ -69,12 +69,12 @@ extension WebPages {
 
 /// The free space for people's pictures.
 struct StorageRoom: Sendable {
-    /// People may soon find no room for pictures when fewer bytes are free.
+    /// Uploads of pictures may soon fail when fewer bytes are free.
     private static let least: UInt64 = 1 << 30
 
     let text: String
     let isFull: Bool
-    /// Whether an admin should make room.
+    /// Whether an admin should free some space.
     let isLow: Bool
 
     /// - bytes: the free space, or nil if it is not known yet.

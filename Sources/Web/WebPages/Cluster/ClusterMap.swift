@@ -16,7 +16,7 @@ enum ClusterMap {
             link(to: member, angle: 90 + index * 360 / others.count, say)
         }
         let label = MessageHTML.escape(words(others, of: status, say))
-        // One or two other servers stand at the sides, so the map needs no room above and below.
+        // One or two other servers stand at the sides, so the map needs no space above and below.
         let (top, height) = others.count <= 2 ? (-40, 80) : (-190, 380)
         return """
             <svg class="map" viewBox="-190 \(top) 380 \(height)" role="img" aria-label="\(label)">\(links.joined())\

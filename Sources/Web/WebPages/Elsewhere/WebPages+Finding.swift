@@ -21,7 +21,7 @@ extension WebPages {
         if let page = try await ownPage(at: text.trimmed, context.origin, viewer) { return .page(page) }
         guard viewer.isFederated else { return nil }
         guard let user = viewer.user else {
-            // Strangers must not make this server contact others.
+            // Strangers must not make this server contact other instances.
             let site = microblog.federation.setting.flatMap { SiteAddress($0.address) }
             guard viewer.hasAccounts, let site, RemoteAddress(text, at: site) != nil else { return nil }
             let signIn = "/login?back=\(PercentCoding.encode(Self.address(context)))"

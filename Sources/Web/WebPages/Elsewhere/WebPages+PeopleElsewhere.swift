@@ -6,16 +6,18 @@ import Microblog
 import MicroblogHTTP
 import TupleSpace
 
-/// People and conversations on other servers, as signed-in people see them here.
+/// Remote users and conversations, as signed-in users see them.
 extension WebPages {
     var isFederated: Bool { microblog.federation.setting?.state == .on }
 
-    /// The full name by which other servers know somebody here, such as `@ada@blog.example`; nil if there is no public address.
+    /// The full name by which other instances know a local user, such as `@ada@blog.example`; nil if there is no public
+    /// address.
     func fullName(of name: AccountName) -> String? {
         microblog.federation.setting.flatMap { SiteAddress($0.address) }.map { "@\(name)@\($0.host)" }
     }
 
-    /// The name on a person's page, without the first `@`. Friends on other servers find people here only by the full name.
+    /// The name on a person's page, without the first `@`. Friends on other instances find local users only by the full
+    /// name.
     func shownName(of account: Account, to viewer: Viewer) -> String {
         guard account.remote == nil, viewer.isFederated, let name = fullName(of: account.name) else {
             return account.name.text
@@ -23,8 +25,9 @@ extension WebPages {
         return String(name.dropFirst())
     }
 
-    /// Fetches the latest profile and posts of somebody elsewhere before their page is shown.
-    /// - Returns: a redirect to the search, which asks the other server, if nobody here knows the person yet.
+    /// Fetches the latest profile and posts of a remote user before their page is shown.
+    /// - Returns: a redirect to the search, which asks the other instance, if this instance does not know the person
+    ///   yet.
     func refresh(_ timeline: Timeline, for viewer: Viewer) async -> Response? {
         guard case .user(let name) = timeline, name.isRemote, viewer.isFederated, let user = viewer.user else {
             return nil
@@ -36,7 +39,8 @@ extension WebPages {
         return nil
     }
 
-    /// - Throws: a redirect to the original of a public post from elsewhere, if the viewer is not signed in and cannot see it here.
+    /// - Throws: a redirect to the original of a public remote post, if the viewer is not signed in and cannot see it
+    ///   here.
     func readable(_ post: TupleID, for viewer: Viewer) async throws -> Status {
         do {
             return try await microblog.timelines.status(post, for: viewer.user?.name)
@@ -50,8 +54,8 @@ extension WebPages {
         }
     }
 
-    /// Fetches posts from elsewhere that are missing in the conversation around a post.
-    /// - Returns: the same post. It may have an answered post now.
+    /// Fetches remote posts that are missing in the conversation around a post.
+    /// - Returns: the same post. It may have a parent now.
     func complete(_ status: Status, for viewer: Viewer) async throws -> Status {
         guard let user = viewer.user, viewer.isFederated else { return status }
         await microblog.federation.completeThread(around: status.original.id, for: user)
@@ -59,7 +63,7 @@ extension WebPages {
         return try await microblog.timelines.status(status.id, for: user.name)
     }
 
-    /// The account to which somebody has moved, here or elsewhere.
+    /// The local or remote account to which somebody has moved.
     func successor(of account: Account, for viewer: Viewer) -> PostView.Link? {
         if let remote = account.remote {
             guard let id = remote.successor else { return nil }
@@ -68,7 +72,7 @@ extension WebPages {
                 return .init(name: "@\(name)", url: PagePath.person(AccountName(name)))
             }
             guard let known = microblog.federation.person(id: id) else {
-                // The search asks the other server.
+                // The search asks the other instance.
                 return .init(name: id, url: Self.address(ofSearch: id))
             }
             return .init(name: "@\(known.name)", url: PagePath.person(AccountName(known.name)))
@@ -77,13 +81,13 @@ extension WebPages {
             guard viewer.user == nil, let host = name.host else {
                 return .init(name: "@\(name)", url: PagePath.person(name))
             }
-            // Visitors go to the other server. Most use this path.
+            // Visitors go to the other instance. Most use this path.
             let page = microblog.accounts.account(named: name)?.remotePage
             return .init(name: "@\(name)", url: page ?? "https://\(host)/@\(name.text.dropLast(host.count + 1))")
         }
     }
 
-    /// Says how a visitor with an account on another server can follow somebody here; nil for all others.
+    /// Says how a visitor with an account on another instance can follow a local user; nil for all others.
     static func followHint(for account: Account, _ viewer: Viewer) -> String? {
         guard viewer.user == nil, viewer.isFederated, account.remote == nil, account.standing == .active else {
             return nil
@@ -91,12 +95,12 @@ extension WebPages {
         return viewer.say("To follow from Mastodon or a similar site, search for this name there.")
     }
 
-    /// The time within which other servers usually say whether they know a person.
+    /// The time within which other instances usually say whether they know a person.
     private static let searchMilliseconds: UInt64 = 3_000
     /// The age up to which a post has the notice. Later, this site may have forgotten people who did get the post.
     private static let noticeMilliseconds: UInt64 = 86_400_000
 
-    /// Tells the author of a post which people on other servers do not get it because nobody has found them; nil for all others.
+    /// Tells the author of a post which remote users do not get it because nobody has found them; nil for all others.
     func noticeOfUnknownPeople(in status: Status, _ viewer: Viewer) -> String? {
         let (id, author, _) = status.original
         guard viewer.isFederated, viewer.user?.name == author.name else { return nil }
@@ -106,7 +110,7 @@ extension WebPages {
         return names.isEmpty ? nil : viewer.say("Not sent to \(names.joined(separator: ", ")): nobody was found there.")
     }
 
-    /// Says who else can read a direct message; nil if all these people are here.
+    /// Says who else can read a direct message; nil if all these people are local.
     static func noticeOfOtherAdmins(for people: [Account], _ say: Language) -> String? {
         let hosts = Set(people.compactMap { $0.remote == nil ? nil : $0.name.host.map(String.init) }).sorted()
         guard !hosts.isEmpty else { return nil }
@@ -115,7 +119,7 @@ extension WebPages {
 }
 
 extension PersonView {
-    /// Shows what this server knows of somebody elsewhere. It does not know how many posts and followers they have.
+    /// Shows what this server knows of a remote user. It does not know how many posts and followers they have.
     mutating func show(elsewhere account: Account, to viewer: Viewer) {
         guard let page = account.remotePage else { return }
         header = account.remoteHeader

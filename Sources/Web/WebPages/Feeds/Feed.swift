@@ -30,7 +30,7 @@ struct Feed: Sendable {
         return timeline.path.map { FeedKind.split($0) == nil ? $0 + kind.suffix : "\($0)/atom" }
     }
 
-    /// Posts of people elsewhere have their feeds there.
+    /// Remote users have their feeds on their own instances.
     static func isPresent(for timeline: Timeline) -> Bool {
         switch timeline {
         case .everyone: false
@@ -99,7 +99,8 @@ struct Feed: Sendable {
 
     // MARK: - Response
 
-    /// Answers `notModified` if the feed reader has this version already, because feed readers ask again and again.
+    /// Responds with `notModified` if the feed reader has this version already, because feed readers ask again and
+    /// again.
     func response(_ kind: FeedKind, to context: RequestContext) -> Response {
         let text = kind == .atom ? atom : rss
         let tag = "\"\(Asset.digest(of: Array(text.utf8)))\""

@@ -175,7 +175,7 @@ struct FiltersView: FramedView {
         var title: String
         var url: String
         var words: String
-        /// What the filter does, where, and for how long.
+        /// Says what the filter does, where, and for how long.
         var summary: String
     }
 

@@ -173,7 +173,7 @@ extension Frame {
 }
 
 extension Avatar {
-    /// The address of a person's picture.
+    /// The address of a person's avatar.
     /// - isLarge: whether it is shown larger than beside a post.
     static func url(of account: Account, isLarge: Bool = false) -> String {
         account.remoteAvatar ?? account.shownProfile.avatar.map { "/media/\($0)\(isLarge ? "" : "/small")" }

@@ -22,11 +22,11 @@ struct Viewer: Sendable {
     var visibility = Visibility.public
     /// The language of the viewer's posts, if they have said it.
     var writtenLanguage: String?
-    /// Who may quote the viewer's posts by default.
+    /// The default quote policy of the viewer's posts.
     var quotePolicy = QuotePolicy.everybody
-    /// Whether this site exchanges posts with other servers.
+    /// Whether this site exchanges posts with other instances.
     var isFederated = false
-    /// Whether the viewer approves each follower. Then posts for followers also go to other servers.
+    /// Whether the viewer approves each follower. Then posts for followers also go to other instances.
     var approvesFollowers = false
     /// Translates texts into the viewer's language: `say("Reply")`.
     var say = Languages.english

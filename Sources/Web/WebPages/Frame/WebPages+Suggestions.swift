@@ -28,9 +28,10 @@ struct Suggestions: Sendable {
     }
 }
 
-/// What the home page offers to people who are new here. Without it, their home page is empty and does not say how to change that.
+/// The help that the home page offers to new users. Without it, their home page is empty and does not say how to change
+/// that.
 struct NewcomerView: Sendable {
-    /// The form for a profile picture.
+    /// The form for an avatar.
     struct PictureForm: Sendable {
         var face: String
         var types: String
@@ -38,11 +39,11 @@ struct NewcomerView: Sendable {
     }
 
     var token: String
-    /// Nil if the user has a picture, or does not want one.
+    /// Nil if the user has an avatar, or does not want one.
     var pictureForm: PictureForm?
     /// Nil if the user follows enough people, or hid the suggestions.
     var suggestions: Suggestions?
-    /// The page for people who come from another server; nil if this site does not federate.
+    /// The page for people who come from another instance; nil if this site does not federate.
     var movingURL: String?
 }
 

@@ -8,7 +8,7 @@ enum LiveList: Sendable {
     case home
     /// One of the reader's lists of people.
     case people(TupleID)
-    /// - tab: the tab of a person's page.
+    /// The second value is the tab of a person's page.
     case timeline(Timeline, PersonTab? = nil)
     case conversation(TupleID)
     /// The private messages in one conversation; nil: in all.

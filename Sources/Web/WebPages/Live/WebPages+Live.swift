@@ -94,7 +94,8 @@ extension WebPages {
                         try await Task.sleep(for: heartbeat / GatewayLimits.pageBeats)
                         signal(.heartbeat)
                     }
-                    // No change reports a session that ended elsewhere, or a filter that has expired, so check them here.
+                    // No change reports a session that ended on another device, or a filter that has expired, so check
+                    // them here.
                     if let user, await !microblog.sessions.isSignedIn(user) { return }
                     signal(.change)
                 }

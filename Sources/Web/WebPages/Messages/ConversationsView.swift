@@ -11,7 +11,7 @@ struct ConversationsView: FramedView {
         /// The address of the last message.
         var url: String
         var names: String
-        /// The pictures of some of the people.
+        /// The avatars of some of the people.
         var faces: [String]
         var isUnread: Bool
         /// Whether the reader wrote the last message.
@@ -75,7 +75,7 @@ struct ConversationView: FramedView {
     var people: [Person]
     /// Each message as HTML, the oldest first.
     var posts: [String] = []
-    /// What the reader should know before they write.
+    /// A notice that the reader should see before they write.
     var notice: String?
     var form: PostFormView?
     /// The address of the page with earlier messages.

@@ -132,7 +132,7 @@ extension WebPages {
         view.posts = found.posts.map { status in
             let shown = status.withoutNames(of: conversation.people + [user.account])
             var post = PostView(shown, microblog.clock, back: path, viewer: viewer, in: .thread, as: .thread(depth: 1))
-            // The page says whom these answer. Nobody can boost a private post.
+            // The page says whom these reply to. Nobody can boost a private post.
             (post.answers, post.topic) = (nil, nil)
             post.marks.removeAll { $0.action == "boost" }
             post.notice = noticeOfUnknownPeople(in: status, viewer)
@@ -175,7 +175,7 @@ extension WebPages {
         return form
     }
 
-    /// The message that new ones in a conversation answer; nil if there is no such conversation.
+    /// The message that new ones in a conversation reply to; nil if there is no such conversation.
     func firstMessage(onPage path: String, _ viewer: Viewer) async -> TupleID? {
         let parts = path.split(separator: "/")
         guard let user = viewer.user, parts.count == 2, parts[0] == "messages", let id = UInt64(parts[1]) else {

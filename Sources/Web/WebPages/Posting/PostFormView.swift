@@ -17,16 +17,16 @@ struct PostFormView: Sendable {
     var back: String
     var user = ""
     var topic = ""
-    /// The id of the post that this one answers.
+    /// The id of the post that this one replies to.
     var answers: String?
     /// Nil if the post is no private message.
     var recipients: Recipients?
     var message = ""
     /// The question above the form.
     var question: String
-    /// What the user should know before they write.
+    /// A notice that the user should see before they write.
     var notice: String?
-    /// The picture of the signed-in user.
+    /// The avatar of the signed-in user.
     var face: String?
     /// Whether all fields are visible at once. Otherwise, only the text field is, until the user writes.
     var isOpen = false
@@ -60,9 +60,9 @@ struct PostFormView: Sendable {
     let pictureBytes = PictureFile.byteLimit
     let pictureLimit = "\(PictureFile.byteLimit >> 20) MB"
     var topicNames: [String] = []
-    /// Whether posts for followers stay here, because the author does not approve followers.
+    /// Whether posts for followers stay on this instance, because the author does not approve followers.
     let keepsPrivatePosts: Bool
-    /// Whether the form says that direct posts can go to other servers.
+    /// Whether the form says that direct posts can go to other instances.
     var sendsDirectPosts: Bool
     var messageLimit = PostRules.messageLength.upperBound
 
@@ -97,16 +97,17 @@ struct PostFormView: Sendable {
 }
 
 extension Visibility {
-    /// - isPrivate: whether the post answers a direct post. Then it cannot be for more people by accident.
+    /// - isPrivate: whether the post replies to a direct post. Then it cannot be for more people by accident.
     static func choices(chosen: Visibility, isPrivate: Bool = false, _ say: Language) -> [Choice] {
         allCases.filter { !isPrivate || $0 == .direct }.map {
             .init(value: $0.rawValue, label: $0.label(say), isChosen: $0 == chosen)
         }
     }
 
-    /// The default visibility of an answer: the visibility of the answered post or the author's own default, whichever is narrower.
+    /// The default visibility of a reply: the visibility of the parent post or the author's own default, whichever is
+    /// narrower.
     static func ofAnswer(to post: PostContent, by viewer: Viewer) -> Visibility {
-        // A reply for followers would stay here, and the author of the answered post would never get it.
+        // A reply for followers would stay on this instance, and the author of the parent post would never get it.
         if post.visibility == .private, post.remote != nil, !viewer.approvesFollowers { return .direct }
         // The cases are sorted from the widest to the narrowest.
         return allCases.last { $0 == post.visibility || $0 == viewer.visibility } ?? post.visibility

@@ -11,7 +11,7 @@ extension WebPages {
     func addCompose(to routes: inout Routes) {
         addNames(to: &routes)
         routes.on(.get, "/compose") { context in
-            // The parameters after `url` come from pages of earlier versions, whose server no longer answers.
+            // The parameters after `url` come from pages of earlier versions, whose server no longer responds.
             let query = try context.query(
                 allowing: "text", "title", "url", "topic", "answers", "warning", "visibility", "key", "option1",
                 "option2", "option3", "option4", "duration", "several", "quote", "quotable")
@@ -32,7 +32,8 @@ extension WebPages {
             var (heading, visibility) = (viewer.say("New post"), query["visibility"].flatMap(Visibility.init))
             var isPrivate = false
             if let id = query["answers"].flatMap(UInt64.init).map(TupleID.init) {
-                // If the answered post is gone or hidden from the user, the new post answers nothing. Other errors are thrown, such as `notReady`.
+                // If the parent post is gone or hidden from the user, the new post is not a reply. Other errors are
+                // thrown, such as `notReady`.
                 do {
                     let answered = try await microblog.timelines.status(id, for: viewer.user?.name).original
                     form.answers = id.description

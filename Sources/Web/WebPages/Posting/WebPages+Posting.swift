@@ -15,7 +15,7 @@ extension WebPages {
         var user: String
         var topic: String
         var message: String
-        /// The post that it answers, if any.
+        /// The post that it replies to, if any.
         var answers: TupleID?
         var warning: String
         var visibility: Visibility
@@ -55,7 +55,7 @@ extension WebPages {
         _ = try context.query()
         let (form, viewer) = try await readPostForm(context)
         var entered = Self.entered(form, viewer)
-        // Whatever the form says, nobody answers a private message in public by accident.
+        // Whatever the form says, nobody replies to a private message in public by accident.
         let isPrivate = entered.to != nil || entered.answers.map(microblog.timelines.isDirect) ?? false
         if isPrivate { entered.visibility = .direct }
         var pictureProblems: [String] = []
@@ -284,7 +284,7 @@ extension WebPages {
         return await page(form, status: .forbidden, viewer)
     }
 
-    /// The answered post was deleted while the user wrote.
+    /// The parent post was deleted while the user wrote.
     private func refused(lostAnswer entered: Entered, _ viewer: Viewer) async -> Response {
         var entered = entered
         entered.answers = nil
@@ -374,6 +374,6 @@ extension WebPages {
 }
 
 extension HTTPField.Name {
-    /// What the client wants to be told (RFC 7240). The name is valid, so this cannot fail.
+    /// The header with the client's preferences for the response (RFC 7240). The name is valid, so this cannot fail.
     fileprivate static let prefer = HTTPField.Name("Prefer")!
 }

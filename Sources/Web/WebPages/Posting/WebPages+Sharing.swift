@@ -14,7 +14,7 @@ extension WebPages {
                 .redirect("/compose" + (context.request.uri.query.map { "?\($0)" } ?? ""))
             }
         }
-        // Mastodon servers send people here who want to follow or answer somebody from their own site.
+        // Mastodon instances send people here who want to follow or reply to somebody from their own site.
         routes.on(.get, "/authorize_interaction") { context in
             let address = (try context.query(allowing: "uri", "acct")).values.first ?? ""
             switch PagePath.target(of: address, origin: context.origin) {

@@ -2,11 +2,12 @@ import Localization
 import Microblog
 import TupleSpace
 
-/// Answers in reading order: below each post its own answers, the oldest first.
+/// Replies in reading order: below each post its own replies, the oldest first.
 struct AnswerTree {
     private(set) var entries: [(status: Status, depth: Int)] = []
 
-    /// - answers: all answers below the post, the oldest first. Answers to a post that is deleted or hidden from the reader go to the first level.
+    /// - answers: all replies below the post, the oldest first. Replies to a post that is deleted or hidden from the
+    ///   reader go to the first level.
     init(_ answers: [Status], to post: TupleID) {
         let known = Set(answers.map(\.id))
         var children: [TupleID: [Status]] = [:]
@@ -14,7 +15,7 @@ struct AnswerTree {
             let parent = answer.original.post.parent?.post
             children[parent.flatMap { known.contains($0) ? $0 : nil } ?? post, default: []].append(answer)
         }
-        // Use a list and no recursion, because a user may answer their own posts a thousand times.
+        // Use a list and no recursion, because a user may reply to their own posts a thousand times.
         var next = (children[post] ?? []).reversed().map { (status: $0, depth: 1) }
         while let entry = next.popLast() {
             entries.append(entry)
@@ -22,11 +23,12 @@ struct AnswerTree {
         }
     }
 
-    /// The deepest indentation. Phones are too narrow for more, so deeper answers follow each other, and name the person whom they answer.
+    /// The deepest indentation. Phones are too narrow for more, so deeper replies follow each other, and name the
+    /// person to whom they reply.
     static let deepest = 4
 
-    /// The items of a list, in which each post contains the list of its answers. Readers can fold these lists.
-    /// - answer: returns the HTML of one answer.
+    /// The items of a list, in which each post contains the list of its replies. Readers can fold these lists.
+    /// - answer: returns the HTML of one reply.
     func html(_ say: Language, _ answer: (Status, _ depth: Int) -> String) -> String {
         // The ends of the lists that are open, the innermost last.
         var (html, ends) = ("", [String]())

@@ -59,7 +59,7 @@ extension PostView {
 
     // MARK: - Above the post
 
-    /// Lines that say why the post is shown, and which post it answers.
+    /// Lines that say why the post is shown, and which post it replies to.
     private var context: String {
         func line(_ icon: String, _ html: String) -> String { "<p class=\"context\">\(Self.icon(icon))\(html)</p>\n" }
         var html = ""

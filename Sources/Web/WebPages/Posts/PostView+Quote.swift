@@ -4,7 +4,7 @@ import Localization
 import Microblog
 import TupleSpace
 
-/// The quoted post below a post, and what its reader can do about quotes.
+/// The quoted post below a post, and the reader's actions on quotes.
 extension PostView {
     /// - filters: the reader's filters for this place apply to the quoted post, too.
     mutating func addQuote(

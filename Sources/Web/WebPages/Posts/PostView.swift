@@ -30,7 +30,7 @@ struct PostView: Sendable {
         }
     }
 
-    /// A button that marks the post, or removes the mark.
+    /// A button that likes, boosts, bookmarks or pins the post, or undoes that.
     struct Mark: Sendable {
         var action: String
         var icon: String
@@ -49,9 +49,10 @@ struct PostView: Sendable {
     enum Place: Sendable {
         /// The post is in a list, which may show only its beginning.
         case list
-        /// The page is about an answer to this post, which shows only its beginning, so that the answer is in view.
+        /// The page is about a reply to this post, which shows only its beginning, so that the reply is in view.
         case answered
-        /// The post is on the page of a conversation. `depth` is 1 for direct answers to the post that the page is about.
+        /// The post is on the page of a conversation. `depth` is 1 for direct replies to the post that the page is
+        /// about.
         case thread(depth: Int)
         /// The page is about this post.
         case own
@@ -60,11 +61,11 @@ struct PostView: Sendable {
     var id: String
     /// The path of the post's own page.
     var path: String
-    /// The post's page on the server where it was written; nil for posts from here.
+    /// The page of a remote post on its own instance; nil for local posts.
     var original: String?
     var author: Link
     var user: String
-    /// The picture of the author as HTML.
+    /// The author's avatar as HTML.
     var faceHTML: String
     /// Nil if the post has no topic, or if its text names the topic.
     var topic: Link?
@@ -104,10 +105,10 @@ struct PostView: Sendable {
     /// Whether the preview may come within seconds.
     var awaitsCard: Bool
     var answers: Link?
-    /// The beginning of the answered post, unless that post is shown above this one.
+    /// The beginning of the parent post, unless that post is shown above this one.
     var answeredText: String?
     var answeredLanguage: String?
-    /// Whether the position shows which post this one answers. Then only screen readers need to be told.
+    /// Whether the position shows which post this one replies to. Then only screen readers need to be told.
     var isBelowAnswered = false
     /// The people who boosted the post.
     var boosters: [Link] = []
@@ -162,9 +163,9 @@ struct PostView: Sendable {
             case .thread, .own: false
             }
         let now = clock.now
-        // Another server may say any time.
+        // Another instance may say any time.
         let time = post.written.map { min($0, now) } ?? clock.time(of: id)
-        // Only the other server's own people can open posts there that are not for everybody.
+        // A remote post that is not public can be opened on its instance only by that instance's own users.
         let page = post.visibility.isClosed ? nil : post.remote?.page
         original = page.flatMap { $0.hasPrefix("https://") ? $0 : nil }
         iso = Timestamp.iso8601(milliseconds: time)
@@ -184,7 +185,7 @@ struct PostView: Sendable {
         }
         let hasCard = pictures.isEmpty && post.quote == nil
         (card, awaitsCard) = (hasCard ? post.card : nil, hasCard && post.awaitsCard)
-        // What is sensitive may be on the page's picture, too.
+        // The preview's picture may show the sensitive content, too.
         if post.details.isSensitive || isBlurred { card?.picture = nil }
         answers = post.parent.map { parent in
             post.isParentGone
@@ -235,7 +236,8 @@ struct PostView: Sendable {
     /// Buttons in the menu.
     var more: [Mark] = []
 
-    /// - isInline: whether a drawn picture is a part of the page. The browsers of readers who are signed in know most pictures already.
+    /// - isInline: whether a drawn avatar is a part of the page. The browsers of readers who are signed in know most
+    ///   avatars already.
     private static func face(of account: Account, isInline: Bool) -> String {
         let isDrawn = account.shownProfile.avatar == nil && account.remoteAvatar == nil
         if isInline, isDrawn { return Avatar.inline(for: account.name.text) }

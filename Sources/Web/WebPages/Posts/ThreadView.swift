@@ -1,28 +1,28 @@
-/// The page of one post, with the posts that it answers above it and its answers below.
+/// The page of one post, with its ancestors above it and its replies below.
 struct ThreadView: FramedView {
     var frame: Frame
     /// The address of the post that began the thread, if it is not on the page.
     var firstURL: String?
     /// The address of the page with the posts before those in `earlier`.
     var earlierURL: String?
-    /// The posts above the answered one, as HTML. They are folded, so that the page's own post is in view at once.
+    /// The posts above the parent, as HTML. They are folded, so that the page's own post is in view at once.
     var earlier: [String]
     /// Says how many these are; nil if there are none.
     var earlierLabel: String?
-    /// The answered post as HTML.
+    /// The parent post as HTML.
     var answered: String?
     var post: String
     var form: PostFormView?
-    /// The address for signing in to answer, or nil if the viewer is signed in or there are no accounts.
+    /// The address for signing in to reply, or nil if the viewer is signed in or there are no accounts.
     var signIn: String?
-    /// The answers as the items of a list.
+    /// The replies as the items of a list.
     var answers: String
-    /// The address of the page with earlier answers.
+    /// The address of the page with earlier replies.
     var earlierAnswersURL: String?
-    /// The address of the page with the newest answers, or nil on that page.
+    /// The address of the page with the newest replies, or nil on that page.
     var newestURL: String?
-    /// The address that reports newer answers.
+    /// The address that reports newer replies.
     var stream: String
-    /// The address of this page with the newer answers.
+    /// The address of this page with the newer replies.
     var renewedURL: String
 }

@@ -45,7 +45,7 @@ struct EmbedView: Sendable {
     var post: String?
 }
 
-/// The page with the HTML that shows a post elsewhere.
+/// The page with the HTML that shows a post on another site.
 struct EmbeddingView: FramedView {
     var frame: Frame
     var heading: String

@@ -90,13 +90,13 @@ extension WebPages {
         return "<p class=\"pager\"><a href=\"\(view.path)\">\(label)<span class=\"unseen\"> – \(name)</span></a></p>"
     }
 
-    /// The form for an answer, or nil if the viewer is not signed in.
+    /// The form for a reply, or nil if the viewer is not signed in.
     private func answerForm(to status: Status, back: String, _ viewer: Viewer) -> PostFormView? {
         guard let user = viewer.user else { return nil }
         let (id, author, post) = status.original
         let mayPost = microblog.site.rights(of: post.topic, for: user.name)?.mayPost(user) ?? true
         var form = PostFormView(back: back, viewer: viewer)
-        // Do not repeat the topic of a closed post. It may be a word of that post, and other people may read the answer.
+        // Do not repeat the topic of a closed post. It may be a word of that post, and other people may read the reply.
         (form.answers, form.topic) = (id.description, mayPost && !post.visibility.isClosed ? post.topic : "")
         form.audiences = Visibility.choices(
             chosen: .ofAnswer(to: post, by: viewer), isPrivate: post.visibility == .direct, viewer.say)
@@ -109,7 +109,8 @@ extension WebPages {
         return form
     }
 
-    /// The people whom an answer to a direct post must mention. Otherwise, it reaches only the author, and not the others who can read the post.
+    /// The people whom a reply to a direct post must mention. Otherwise, it reaches only the author, and not the others
+    /// who can read the post.
     static func names(in status: Status, for viewer: Viewer) -> String {
         let (_, author, post) = status.original
         guard post.visibility == .direct else { return "" }

@@ -7,7 +7,7 @@ import Microblog
 import TupleSpace
 import WebBasics
 
-/// The lists of what a user does not want to see. The raw value is the list's address.
+/// The lists of a user's mutes and blocks. The raw value is the list's address.
 enum HiddenList: String, CaseIterable, Sendable {
     case muted = "/account/muted"
     case blocked = "/account/blocked"
@@ -39,7 +39,7 @@ enum HiddenList: String, CaseIterable, Sendable {
     }
 }
 
-/// The lists of muted people and conversations, and of blocked people and servers, where users take these back.
+/// The lists of muted people and conversations, and of blocked people and instances, where users take these back.
 extension WebPages {
     func addHiddenPeople(to routes: inout Routes) {
         for list in HiddenList.allCases {
@@ -59,7 +59,7 @@ extension WebPages {
         }
     }
 
-    /// The button that blocks everybody at a server, or ends that.
+    /// The button that blocks everybody at an instance, or ends that.
     static func blockButton(host: String, _ isBlocked: Bool, back: String, _ viewer: Viewer) -> RelationButton {
         let say = viewer.say
         return RelationButton(
@@ -67,7 +67,7 @@ extension WebPages {
             isSet: isBlocked, isPlain: true, back: back, viewer)
     }
 
-    /// Says why a person's page has no posts. The viewer may have blocked the person or their server.
+    /// Says why a person's page has no posts. The viewer may have blocked the person or their instance.
     func emptyText(of name: AccountName, on tab: PersonTab, for viewer: Viewer) -> String {
         let say = viewer.say
         if let user = viewer.user {

@@ -16,7 +16,7 @@ extension WebPages {
                 let wasFollowed = relationships.relationship(of: user.name, to: account.name).isFollowing
                 try await relationships.relate(account.name, .follow, isSet, as: user)
                 if isSet, relationships.relationship(of: user.name, to: account.name).hasAsked {
-                    // Servers of people who do not approve their followers accept by themselves.
+                    // The instance of a user who does not approve followers accepts a follow by itself.
                     if let host = account.name.host, account.remote?.approvesFollowers == false {
                         return FlashMessage(say("You will follow \(name) as soon as \(String(host)) answers."))
                     }

@@ -6,7 +6,7 @@ import Microblog
 import MicroblogHTTP
 import WebBasics
 
-/// The two buttons that answer somebody who wants to follow the viewer.
+/// The two buttons that accept or reject somebody who wants to follow the viewer.
 struct FollowRequestView: Sendable {
     /// The person's name, for screen readers.
     var name: String
@@ -45,10 +45,11 @@ extension WebPages {
         }
     }
 
-    /// The number of people with held notifications on the page. Others follow when these are answered.
+    /// The number of people with held notifications on the page. Others follow when these are accepted or rejected.
     private static let shownStrangers = 20
 
-    /// The people whose notifications are held until the user accepts them. For example, an admin limits their server.
+    /// The people whose notifications are held until the user accepts them. For example, an admin limits their
+    /// instance.
     func peopleWithHeldNotifications(for user: SignedInUser, _ viewer: Viewer) async throws -> [FollowsView.Person] {
         let back = "/notifications"
         return try await microblog.notifications.notificationRequests(of: user).prefix(Self.shownStrangers).map {

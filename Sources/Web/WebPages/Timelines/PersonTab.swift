@@ -21,7 +21,7 @@ enum PersonTab: Equatable, Sendable {
         case .posts: .by(name, withoutReplies: !inFeed, withoutBoosts: inFeed)
         case .replies: .by(name, withoutBoosts: inFeed)
         case .pictures: .by(name, onlyImages: true)
-        // Answers inherit the topic of the post that they answer, although their author did not name it.
+        // Replies inherit the topic of their parent, although their author did not name it.
         case .tagged(let topic): .by(name, withoutReplies: true, withoutBoosts: true, topic: topic)
         }
     }

@@ -2,7 +2,8 @@ import Localization
 import Microblog
 import TupleSpace
 
-/// Groups the posts of a page. Each post appears once, however many people boosted it, and below the post that it answers if the page has that, too.
+/// Groups the posts of a page. Each post appears once, however many people boosted it, and below the post that it
+/// replies to if the page has that, too.
 struct PostGroups {
     struct Entry {
         var status: Status
@@ -52,7 +53,7 @@ struct PostGroups {
         return groups.indices.contains(next) ? groups[next].first?.status.original.id.description : nil
     }
 
-    /// Answered posts that are not on the page.
+    /// Parent posts that are not on the page.
     var missingParents: [TupleID] {
         groups.compactMap { group in
             let post = group.first?.status.original.post
@@ -87,7 +88,8 @@ extension WebPages {
         }
     }
 
-    /// Whether answers quote the beginning of this post. They do not if the reader mutes its author, or has a filter for it.
+    /// Whether replies quote the beginning of this post. They do not if the reader mutes its author, or has a filter
+    /// for it.
     private func isQuoted(_ status: Status, to viewer: Viewer, in filters: PostFilter.Place?) -> Bool {
         let actions: [PostFilter.Action] = [.hide, .warn]
         if let filters, actions.contains(where: { status.filter($0, in: filters) != nil }) { return false }

@@ -26,7 +26,7 @@ struct TimelineView: FramedView {
     var rights: String?
     /// The page where the owner edits this list of people.
     var listURL: String?
-    /// What the home page offers to people who are new here.
+    /// The help that the home page offers to new users.
     var newcomer: NewcomerView?
     /// The button that follows a topic.
     var follow: RelationButton?

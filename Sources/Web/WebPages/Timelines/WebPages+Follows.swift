@@ -70,7 +70,7 @@ extension WebPages {
         var button: RelationButton?
         if let user = viewer.user, user.name != account.name {
             let known = microblog.relationships.relationship(of: user.name, to: account.name)
-            // Whoever looks for somebody whom they block or mute probably wants to end that.
+            // A viewer who looks for somebody whom they block or mute probably wants to end that.
             let path = PagePath.id(ofPerson: account.name)
             var shown = RelationButton.follow(account.name, known, back: back, viewer)
             if known.isMuting {
@@ -100,7 +100,7 @@ struct FollowsView: FramedView {
         var note: String?
         /// Nil for the viewer's own entry, and if the viewer is not signed in.
         var follow: RelationButton?
-        /// The buttons that answer the person, if they want to follow the viewer.
+        /// The buttons that accept or reject the person, if they want to follow the viewer.
         var request: FollowRequestView?
     }
 

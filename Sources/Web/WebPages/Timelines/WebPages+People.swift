@@ -45,9 +45,9 @@ struct PersonView: Sendable {
     var messageURL: String?
     /// The account to which the person has moved.
     var moved: PostView.Link?
-    /// The buttons that answer the person, if they want to follow the viewer.
+    /// The buttons that accept or reject the person, if they want to follow the viewer.
     var request: FollowRequestView?
-    /// Says how visitors with an account on another server can follow the person.
+    /// Says how visitors with an account on another instance can follow the person.
     var followHint: String?
 }
 
@@ -57,7 +57,7 @@ struct RelationButton: Sendable {
     var label: String
     var isSet: Bool
     var value: String
-    /// What the button ends, if its label does not say so.
+    /// The state that the button ends, if its label does not say so.
     var state: String?
     /// Whether the button is less prominent than others.
     var isPlain: Bool
@@ -75,7 +75,7 @@ struct RelationButton: Sendable {
         (label, value) = isSet ? (labels.unset, "no") : (labels.set, "yes")
     }
 
-    /// The button that follows somebody. Until the person has answered a request, it withdraws this.
+    /// The button that follows somebody. Until the person has accepted or rejected a request, the button withdraws it.
     static func follow(
         _ name: AccountName, _ known: Relationship, back: String, _ viewer: Viewer
     ) -> RelationButton {

@@ -109,7 +109,7 @@ extension WebPages {
             let (id, post) = (notice.notification.id, notice.status?.original)
             let time = microblog.clock.time(of: TupleID(id))
             let isByFormerUser = notice.report?.isByFormerUser ?? false
-            // The moderators of another server have no page here.
+            // The moderators of another instance have no page here.
             let hasPage = !isByFormerUser && notice.report?.server == nil
             let name = notice.account.displayName ?? notice.account.name.text
             let isDirect = post?.post.visibility == .direct && notice.notification.kind == .mention
@@ -186,7 +186,7 @@ struct NotificationsView: FramedView {
         /// The icon's name.
         var kind: String
         var name: String
-        /// The full name of somebody elsewhere, who may have the same display name as somebody here.
+        /// The full name of a remote user, who may have the same display name as a local user.
         var fullName: String?
         var url: String?
         var face: String
@@ -200,13 +200,13 @@ struct NotificationsView: FramedView {
         var relative: String
         /// Whether the notification came after the reader's last visit.
         var isNew: Bool
-        /// The buttons for somebody who still waits for the reader's answer.
+        /// The buttons for somebody who still waits for the reader to accept their follow.
         var request: FollowRequestView?
     }
 
     var frame: Frame
     var token: String
-    /// Says how many people wait for the reader's answer; nil if nobody does.
+    /// Says how many people wait for the reader to accept their follow; nil if nobody does.
     var waiting: String?
     /// The people whose notifications the reader must accept first.
     var held: [FollowsView.Person]

@@ -74,7 +74,7 @@ extension WebPages {
         return page(view, template: "search")
     }
 
-    /// Says how to find people elsewhere; nil if the viewer cannot.
+    /// Says how to find remote users; nil if the viewer cannot.
     private static func addressHint(for viewer: Viewer) -> String? {
         guard viewer.isFederated, viewer.user != nil else { return nil }
         return viewer.say(
@@ -169,7 +169,7 @@ struct SearchView: FramedView {
     var conditions: [Condition] = [] { didSet { hasConditions = !conditions.isEmpty } }
     private(set) var hasConditions = false
     var hints: [Hint] = []
-    /// Says how to find people elsewhere, before anything is searched and after a search that found nothing.
+    /// Says how to find remote users, before anything is searched and after a search that found nothing.
     var addressHint: String?
     var people: [FollowsView.Person] = [] { didSet { hasPeople = !people.isEmpty } }
     private(set) var hasPeople = false

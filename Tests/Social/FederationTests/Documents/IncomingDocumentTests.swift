@@ -3,7 +3,7 @@ import TupleJSON
 
 @testable import Federation
 
-/// The documents are our own, in the shapes of those that real servers write.
+/// The documents are our own, in the shapes of those that real instances write.
 @Suite("Documents of other servers")
 struct IncomingDocumentTests {
     private func note(_ object: String, _ activity: String = "") throws -> Note {
@@ -156,7 +156,7 @@ struct IncomingDocumentTests {
         // Friendica has its lists of followers in a folder.
         #expect(try audience("https://b.example/profile/bea", "https://b.example/followers/bea") == .private)
         #expect(try audience("https://b.example/users/9x", "https://b.example/users/9x/followers") == .private)
-        // A server with a single person may not name her there.
+        // An instance with a single person may not name her there.
         #expect(try audience("https://b.example/ap/actor", "https://b.example/ap/followers") == .private)
         #expect(try audience("https://b.example/users/bea", "https://b.example/users/carol/followers") == .direct)
     }

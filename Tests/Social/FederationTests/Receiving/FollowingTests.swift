@@ -4,7 +4,7 @@ import TupleJSON
 
 @testable import Federation
 
-/// What people elsewhere do whom somebody here follows. The activities are our own, in the shapes that real servers send.
+/// Activities of remote actors whom a local user follows. They are our own, in the shapes that real instances send.
 @Suite("Activities of followed people")
 struct FollowingTests {
     private static let (bea, ada) = (TestInbox.bea, TestInbox.ada)
@@ -54,7 +54,7 @@ struct FollowingTests {
             let edited = self.note(#""as:Public""#, #","published":"2026-12-20T\#(time):00Z""#)
             #expect(try send(activity("Update", edited), following).summary == summary)
         }
-        // Nobody here follows Bea.
+        // No local user follows Bea.
         var state = following
         state.followed = []
         let ignored = try send(secret, state)
@@ -78,7 +78,7 @@ struct FollowingTests {
             return
         }
         #expect(answered?.id == 8)
-        // Whoever may no longer read the post can still take the like back.
+        // An actor who may no longer read the post can still undo the like.
         state.readers = []
         #expect(try send(activity("Undo", activity("Like", "\"\(post)\"")), state).summary == "undo")
     }
@@ -129,7 +129,7 @@ struct FollowingTests {
         #expect(post.id == 0 && id == "\(Self.bea.id)/Announce/1")
     }
 
-    // MARK: - Answers to follows
+    // MARK: - Responses to follows
 
     /// The ids that `OutgoingActivity` gives to follows.
     private func follow(_ fact: Int) -> String { "\(Self.ada)#follows/\(fact)" }
@@ -138,7 +138,8 @@ struct FollowingTests {
     func accepts() throws {
         let whole = #""type":"Follow","actor":"\#(Self.ada)","object":"\#(Self.bea.id)""#
         let shapes = [
-            // Mastodon, GoToSocial and Takahe repeat the Follow. Some servers give it another id, or none, or send only its id.
+            // Mastodon, GoToSocial and Takahe repeat the Follow. Some instances give it another id, or none, or send
+            // only its id.
             #"{"id":"\#(follow(8))",\#(whole)}"#, #"{"id":"https://b.example/follows/1/2",\#(whole)}"#, "{\(whole)}",
             "\"\(follow(8))\"", #"{"id":"\#(follow(8))"}"#,
         ]
@@ -149,7 +150,7 @@ struct FollowingTests {
             }
             #expect(try send(activity("Reject", shape), following).summary == "reject")
         }
-        // Only whole activities can be undone.
+        // An `Undo` must contain the whole activity.
         #expect(try send(activity("Undo", activity("Accept", shapes[0])), following).summary == "reject")
         var state = following
         state.asked = [["carl", Self.bea.name]: 8]
@@ -165,7 +166,7 @@ struct FollowingTests {
             "\"https://b.example/1\"",
         ]
         for object in others { #expect(try send(activity("Accept", object), following).summary == "202", "\(object)") }
-        // Another server may have found the person a moment ago.
+        // Another server of the cluster may have found the person a moment ago.
         let unknown = try send(activity("Accept", "\"\(follow(8))\""), TestState())
         #expect(unknown.fetches == 0 && unknown.isUncertain)
     }
@@ -192,7 +193,7 @@ struct FollowingTests {
         #expect(try send(move(to: new.id), following, web).verified?.person.successor == new.id)
         web.pages[new.id] = .silence
         #expect(try send(move(to: new.id), following, web).summary == "503")
-        // Nobody can move others, and nobody here follows a stranger.
+        // Nobody can move others, and no local user follows a stranger.
         #expect(try send(move(to: new.id, of: "https://b.example/dan"), following, web).fetches == 0)
         #expect(try send(move(to: new.id), TestState(), web).fetches == 0)
     }
@@ -219,7 +220,7 @@ struct FollowingTests {
             let flag = TestInbox.activity("Flag", objects, by: site.id, #","content":"spam""#)
             return try TestInbox.send(flag, by: site, state, web)
         }
-        // Mastodon and GoToSocial; Misskey; Pleroma, which sends the posts; and a server that names only the post.
+        // Mastodon and GoToSocial; Misskey; Pleroma, which sends the posts; and an instance that names only the post.
         let post = "https://a.example/posts/7"
         let shapes = [
             #"["\#(Self.ada)","\#(post)","https://c.example/1"]"#, "\"\(Self.ada)\"",

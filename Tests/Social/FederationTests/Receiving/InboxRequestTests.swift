@@ -124,7 +124,7 @@ struct InboxRequestTests {
         for broken in ["", "[]", "{}", "{\"type\":\"Follow\"}", activity("Follow", "[]"), "{\"a\":1,\"a\":2}"] {
             #expect(try status(broken) { _ in } == 400, "\(broken)")
         }
-        // An id at another server is somebody else's.
+        // An id at another instance is somebody else's.
         #expect(
             try status(follow.replacing("https://b.example/bea/Follow/1", with: "https://c.example/1")) { _ in } == 400)
         #expect(try status(activity("Follow", "\"\(Self.ada)\"", by: "https://a.example/users/carl")) { _ in } == 403)
@@ -177,7 +177,7 @@ struct InboxRequestTests {
         let nextDay = Self.now + FederationLimits.profileMilliseconds
         let refreshed = try send(follow, at: nextDay, state, web)
         #expect(refreshed.verified?.person.displayName == "New" && refreshed.fetches == 1)
-        // The old profile is good enough if the server does not answer now.
+        // The old profile is good enough if the instance is unreachable now.
         web.pages[Self.bea.id] = .silence
         #expect(try send(follow, at: nextDay, state, web).verified?.person == Self.bea)
         state.people = []
@@ -210,11 +210,11 @@ struct InboxRequestTests {
         guard case .post(let note, let answered) = result.verified?.kind else { throw Unexpected(result) }
         #expect(note.warning == "real" && answered?.id == 7 && result.verified?.person.name == "carol@c.example")
         #expect(result.fetches == 3)
-        // The other server only redirects to this document.
+        // The other instance only redirects to this document.
         let copy = try #require(Documents.parse(Array(self.note(Self.reply, id: id, by: carol.id).utf8)))
         web.pages[id] = .found(copy, url: "https://evil.example/p/1")
         #expect(try send(forged, acquainted, web).status == 202)
-        // A person can be followed or liked only with the own signature.
+        // A forwarded follow or like has no effect: it needs its actor's own signature.
         #expect(try send(activity("Follow", "\"\(Self.ada)\"", by: carol.id), acquainted, web).status == 202)
     }
 

@@ -4,7 +4,7 @@ import TupleJSON
 
 @testable import Federation
 
-/// An inbox of `a.example`, to which people elsewhere send activities.
+/// An inbox of `a.example`, to which remote users send activities.
 enum TestInbox {
     static let now: UInt64 = 1_797_753_600_000
     static let ada = "https://a.example/users/ada"
@@ -25,7 +25,7 @@ enum TestInbox {
         var isUncertain = false
         var fetches = 0
 
-        /// Such as `post`, or the status.
+        /// The kind of the action, such as `post`, or else the status.
         var summary: String { verified.map { "\($0.kind)".prefix { $0 != "(" }.lowercased() } ?? "\(status)" }
     }
 

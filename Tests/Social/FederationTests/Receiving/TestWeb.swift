@@ -2,7 +2,7 @@ import TupleJSON
 
 @testable import Federation
 
-/// What other servers answer.
+/// The responses of other instances.
 struct TestWeb {
     var pages: [String: FetchResult] = [:]
     private(set) var fetched: [String] = []
@@ -17,7 +17,7 @@ struct TestWeb {
         return pages[fetch.url] ?? .missing
     }
 
-    /// Answers with a document also at another URL, without a redirect.
+    /// Serves a document also at another URL, without a redirect.
     mutating func copy(_ url: String, to other: String) throws {
         guard case .found(let document, _)? = pages[url] else { throw Missing(url: url) }
         pages[other] = .found(document, url: other)
@@ -25,7 +25,7 @@ struct TestWeb {
 
     private struct Missing: Error { let url: String }
 
-    /// Adds a person with a document and an answer of WebFinger.
+    /// Adds a person with a document and a response of WebFinger.
     mutating func add(_ person: RemotePerson, as type: String = "Person") {
         let user = person.name.prefix { $0 != "@" }
         let aliases = JSON.array(person.aliases.map { .string($0) }).text
@@ -37,7 +37,7 @@ struct TestWeb {
         name(person.name, at: person.host, person.id)
     }
 
-    /// - name: the subject of the answer.
+    /// - name: the subject of the response.
     mutating func name(_ name: String, at host: String, _ id: String, asked: String? = nil) {
         let user = name.split(separator: "@")[0]
         self["https://\(host)/.well-known/webfinger?resource=acct:\(asked ?? "\(user)@\(host)")"] = """
@@ -47,7 +47,7 @@ struct TestWeb {
     }
 }
 
-/// What a site knows.
+/// The local state of a test instance.
 struct TestState: KnownState {
     var people: [RemotePerson] = []
     var here: Set = ["ada", "carl"]
@@ -57,11 +57,11 @@ struct TestState: KnownState {
     ]
     var blockedHosts: Set<String> = []
     var blocks: Set<[String]> = []
-    /// The full names of people elsewhere whom somebody here follows.
+    /// The full names of remote users whom a local user follows.
     var followed: Set<String> = []
-    /// Follows of people elsewhere, with the ids of their tuples: a person here and one elsewhere.
+    /// Follows of remote users, by the names of the local and the remote user, with the ids of their tuples.
     var asked: [[String]: UInt64] = [:]
-    /// People elsewhere who may read the posts that are not for all.
+    /// Remote users who may read the posts that are not for all.
     var readers: Set<String> = []
     var aliases: [String: [String]] = [:]
     var ownAddress: SiteAddress? { SiteAddress("https://a.example") }

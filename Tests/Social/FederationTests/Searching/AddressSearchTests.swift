@@ -53,7 +53,7 @@ struct AddressSearchTests {
         #expect(try find("@bea@b.example", web) == Result("bea@b.example", 2))
         #expect(try find("https://third.example/@bea@b.example", web) == Result("bea@b.example", 2))
         #expect(try find(Self.bea.id, web) == Result("bea@b.example", 2))
-        // The server has no document at the page's URL, or the same one as at the person's id.
+        // The instance has no document at the page's URL, or the same one as at the person's id.
         #expect(try find("https://b.example/@bea", web) == Result("bea@b.example", 3))
         try web.copy(Self.bea.id, to: "https://b.example/@bea")
         #expect(try find("https://b.example/@bea", web) == Result("bea@b.example", 3))
@@ -67,7 +67,7 @@ struct AddressSearchTests {
         var web = web
         let found = "\(Self.post) by bea@b.example"
         #expect(try find(Self.post, web) == Result(found, 3))
-        // Mastodon answers with the document; WordPress and others may name it in the page.
+        // Mastodon responds with the document; WordPress and others may name it in the page.
         try web.copy(Self.post, to: "https://b.example/@bea/1")
         #expect(try find("https://b.example/@bea/1", web) == Result(found, 4))
         web.pages["https://b.example/hello/"] = .page(document: Self.post)
@@ -77,7 +77,7 @@ struct AddressSearchTests {
         var state = TestState()
         state.people = [Self.bea]
         #expect(try find(Self.post, web, state) == Result(found, 1))
-        // Another server shows the post, but has no document of it.
+        // Another instance shows the post, but has no document of it.
         #expect(try find("https://third.example/@bea@b.example/9", web).what == "bea@b.example")
     }
 
@@ -86,12 +86,12 @@ struct AddressSearchTests {
         var web = web
         web[Self.post] = Self.note("\(Self.bea.id)/followers")
         #expect(try find(Self.post, web) == Result("nothing", 1))
-        // Evil has a copy of a post that does not exist, and a post by somebody at another server.
+        // Evil has a copy of a post that does not exist, and a post by somebody at another instance.
         web["https://c.example/1"] = Self.note(id: "https://b.example/forged")
         #expect(try find("https://c.example/1", web) == Result("nothing", 2))
         web["https://c.example/2"] = Self.note(id: "https://c.example/2")
         #expect(try find("https://c.example/2", web) == Result("nothing", 1))
-        // Nothing of this site comes back from elsewhere.
+        // A local post must not come back as a remote one.
         web["https://c.example/3"] = Self.note(id: "https://a.example/posts/7", by: "https://a.example/users/ada")
         #expect(try find("https://c.example/3", web) == Result("nothing", 1))
     }

@@ -14,7 +14,7 @@ struct RemoteAddressTests {
             "@bea@b.example", "bea@b.example", "acct:bea@b.example", " @bea@b.example\n", "ACCT:bea@B.Example",
             "\u{2068}@bea@b.example\u{2069}", "\u{200B}@bea@b.example", "<bea@b.example>", "“@bea@b.example”,",
             "(@bea@b.example)", "`@bea@b.example`", "＠bea＠b.example", "@bea@b.example.", "@bea@b.example/",
-            // Other servers show Bea's profile.
+            // Other instances show Bea's profile.
             "https://third.example/@bea@b.example", "third.example/@bea@b.example/",
             "https://t.example/@bea%40b.example",
             "https://third.example/users/bea@b.example", "https://lemmy.example/u/bea@b.example?page=2",

@@ -3,7 +3,7 @@ import TupleJSON
 
 @testable import Federation
 
-/// Threads and outboxes, in the shapes that real servers write.
+/// Threads and outboxes, in the shapes that real instances write.
 @Suite("The search for several posts")
 struct ThreadResolverTests {
     private static func person(_ user: String, _ host: String) -> RemotePerson {
@@ -92,7 +92,7 @@ struct ThreadResolverTests {
             web[root] = Self.note(1, #","replies":\#(replies)"#)
             #expect(try find(.below(root), web) == Result(["2", "3"], fetches), comment)
         }
-        // The first page has the author's own answers, and the next one those of others.
+        // The first page has the author's own replies, and the next one those of others.
         web["\(list)?page=2"] =
             #"{"id":"\#(list)?page=2","type":"CollectionPage","partOf":"\#(list)","items":["\#(other)"]}"#
         let first = #"{"type":"CollectionPage","next":"\#(list)?page=2","partOf":"\#(list)","items":[\#(own)]}"#
@@ -113,7 +113,7 @@ struct ThreadResolverTests {
     func deep() throws {
         var web = TestWeb()
         web[Self.url(1)] = Self.note(1, #","replies":["\#(Self.url(2))"]"#)
-        // The clock of one server is wrong.
+        // The clock of one instance is wrong.
         web[Self.url(2)] = Self.note(2, answers: Self.url(1), at: 30, #","replies":["\#(Self.url(3))"]"#)
         web[Self.url(3)] = Self.note(3, answers: Self.url(2), at: 4)
         #expect(try find(.below(Self.url(1)), web) == Result(["2", "3"], 3))
@@ -124,11 +124,11 @@ struct ThreadResolverTests {
         var web = TestWeb()
         let root = Self.url(1)
         web[Self.url(5)] = Self.note(5)
-        // Carl's server does not have this post.
+        // Carl's instance does not have this post.
         let forged = Self.note(6, by: Self.carl, answers: root)
         web[root] = Self.note(1, #","replies":["\#(Self.url(5))",\#(forged),"https://b.example/x/../1","\#(root)"]"#)
         #expect(try find(.below(root), web).texts == [])
-        // A list at another server, and one that leads in a circle.
+        // A list at another instance, and one that leads in a circle.
         web["https://c.example/list"] = #"{"type":"Collection","items":["\#(Self.url(5))"]}"#
         web[root] = Self.note(1, #","replies":"https://c.example/list""#)
         #expect(try find(.below(root), web) == Result([], 1))

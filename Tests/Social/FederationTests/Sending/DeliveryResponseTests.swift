@@ -3,7 +3,7 @@ import TupleSpace
 
 @testable import Federation
 
-/// One server after another would be too slow if a thousand people of one server move here.
+/// One instance after another would be too slow if a thousand people of one instance move here.
 @Suite("Answers to follows")
 struct DeliveryResponseTests {
     private static let start: UInt64 = 1_797_753_600_000
@@ -28,7 +28,7 @@ struct DeliveryResponseTests {
         scheduler.begin(at: time, Everybody()).map { Int($0.entry.id - id(0)) }
     }
 
-    /// - status: 0 if the server does not answer.
+    /// - status: 0 if the instance is unreachable.
     private func finish(
         _ scheduler: inout DeliveryScheduler, _ number: Int, _ status: Int = 202, at time: UInt64 = start
     ) {

@@ -8,7 +8,7 @@ struct DeliverySchedulerTests {
     private static let minute: UInt64 = 60_000
     private static let start: UInt64 = 1_797_753_600_000
 
-    /// Sends every act to the same servers, and knows how often it was asked.
+    /// Sends every activity to the same instances, and counts how often it was asked.
     private final class Everybody: Recipients {
         var names: Set<String>
         var questions = 0
@@ -28,7 +28,7 @@ struct DeliverySchedulerTests {
         OutboxEntry(action, by: "ada", isByServer: true, id: id(number), object: UInt64(object ?? number))
     }
 
-    /// The numbers of the acts that begin, by server.
+    /// The numbers of the activities that begin, by instance.
     private func begin(_ scheduler: inout DeliveryScheduler, at time: UInt64, _ to: Everybody) -> [String: [Int]] {
         var begun: [String: [Int]] = [:]
         for task in scheduler.begin(at: time, to) {
@@ -46,7 +46,7 @@ struct DeliverySchedulerTests {
         scheduler.finish(.deliver(entry, to: host), status == 0 ? .silence : .answered(status: status), at: time)
     }
 
-    /// What the space has after the steps.
+    /// The state of the space after the steps.
     private struct Space {
         var hosts: [HostRecord] = []
         var late: [LateRecord] = []
@@ -127,7 +127,7 @@ struct DeliverySchedulerTests {
         #expect(scheduler.nextTime(to) == nil && space.writes == 2)
         space.apply(scheduler.settle(to))
         #expect(space.settled == SettledRecord(entry: id(1), nextTry: 0) && space.hosts.count == 1)
-        // The next courier has nothing to do, and does not even ask who the recipients were.
+        // The next scheduler has nothing to do, and does not even ask who the recipients were.
         var next = DeliveryScheduler([entry(1)], space.hosts, space.late)
         #expect(begin(&next, at: Self.start, to).isEmpty && to.questions == 0)
     }
@@ -138,17 +138,17 @@ struct DeliverySchedulerTests {
         var (scheduler, space) = (DeliveryScheduler([entry(1), entry(2)], [], []), Space())
         _ = begin(&scheduler, at: Self.start, to)
         finish(&scheduler, 1, "b", 202)
-        // The first write is done, but the answer is lost.
+        // The first write is done, but the response is lost.
         space.apply(scheduler.record(at: Self.start))
         #expect(scheduler.record(at: Self.start).isEmpty)
         finish(&scheduler, 1, "c", 0)
         scheduler.recorded(false)
         record(&scheduler, &space)
-        // Everybody but c has what is before the second act.
+        // Every instance but c has everything before the second activity.
         #expect(space.record("c")?.sent == id(1) - 1 && space.record("")?.sent == id(2) - 1 && space.hosts.count == 2)
     }
 
-    // MARK: - Silence
+    // MARK: - Unreachable instances
 
     @Test("a server that does not answer is tried at longer and longer intervals, and then gets everything")
     func silence() {

@@ -45,7 +45,7 @@ struct SignerCheckTests {
         gopher.keyID = "\(Self.bea.id)/main-key"
         web[gopher.keyID] = #"{"id":"\#(gopher.keyID)","owner":"\#(Self.bea.id)","publicKeyPem":"x"}"#
         #expect(try check(by: gopher, web) == "\(Self.bea.id) 2")
-        // A site's own actor signs.
+        // An instance actor signs.
         let site = TestInbox.person("b.example", at: "b.example", key: TestKey.bea)
         web.add(site, as: "Application")
         #expect(try check(by: site, web) == "\(site.id) 1")

@@ -2,7 +2,7 @@ import TupleSpace
 
 @testable import Federation
 
-/// What the person of the site does.
+/// The actions of the site's user.
 extension FederatedGateway {
     private func always(_ steps: [Transaction.Step]) -> Transaction { Transaction([.init(.always, steps)]) }
 
@@ -54,7 +54,7 @@ extension FederatedGateway {
             ]))
     }
 
-    /// Undoes a deletion, if nobody elsewhere has learned of it yet.
+    /// Undoes a deletion, if no remote user has learned of it yet.
     func undelete(_ number: Int) {
         let deleting = Transaction.TemplateExpression([
             .plain(.any), .plain(.literal(.string("deleting"))), .known(.id(ofStep: 0)), .plain(.any), .plain(.any),
@@ -66,7 +66,7 @@ extension FederatedGateway {
                     [.replace(step: 0, fields(number, "live")), .take(space: FederationSpaces.out, deleting)])
             ])
         ) { [self] reply in if case .statement = reply { site.undeleted.insert(number) } }
-        // The server may die before it has the reply.
+        // The server may die before it has the response.
         site.undeleted.insert(number)
     }
 
@@ -95,7 +95,7 @@ extension FederatedGateway {
 
     // MARK: - Follows
 
-    /// An act that only the person of the other site learns of.
+    /// An activity that goes only to the user of the other site.
     private func personal(_ action: OutboxEntry.Action, uri: String? = nil) -> OutboxEntry {
         var entry = OutboxEntry(action, by: site.person, isByServer: true)
         (entry.to, entry.uri) = ([site.other.fullName], uri)

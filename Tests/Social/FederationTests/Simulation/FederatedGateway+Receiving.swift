@@ -60,7 +60,7 @@ extension FederatedGateway {
 
     // MARK: - Effects
 
-    /// - Returns: nil if the act has no effect.
+    /// - Returns: nil if the activity has no effect.
     private func transaction(for verified: VerifiedActivity) -> Transaction? {
         let (name, relations) = (verified.person.name, SiteTuples.relations)
         switch verified.kind {
@@ -90,7 +90,7 @@ extension FederatedGateway {
             return SeenActivity.apply(steps, once: verified.digest, id: verified.id)
         case .boost(let post):
             let boosted = SiteTuples.boosted(by: name, post.id)
-            // The person may have boosted it before, and taken that back while nobody here followed.
+            // The person may have boosted it before, and taken that back while no local user followed.
             let isPresent = !tuples(relations, boosted).isEmpty
             let new = Transaction.Step.write([.string("boosted"), .string(name), .id(post.id)], to: relations)
             let steps: [Transaction.Step] =
@@ -129,7 +129,7 @@ extension FederatedGateway {
         return steps
     }
 
-    /// The other person has accepted the follow of the person here, or refuses it.
+    /// The other person has accepted the follow of the local user, or rejects it.
     private func end(_ own: String, _ other: String, _ verified: VerifiedActivity) -> [Transaction.Step]? {
         guard let follow = tuples(SiteTuples.relations, SiteTuples.follow(own, other)).first else { return nil }
         let record = Transaction.Step.takeIfAny(
@@ -149,7 +149,7 @@ extension FederatedGateway {
     /// A busy server may take seconds between two writes.
     private static let pause: UInt64 = 5_000
 
-    /// - Returns: whether the act was applied by a planted fault.
+    /// - Returns: whether the activity was applied by a planted fault.
     private func applyWithFault(_ verified: VerifiedActivity, _ answer: @escaping (Int) -> Void) -> Bool {
         switch (site.world.mutation, verified.kind) {
         case (.markApart, .post(let note, _)):

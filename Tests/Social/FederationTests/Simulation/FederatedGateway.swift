@@ -3,17 +3,18 @@ import TupleSpace
 @testable import Federation
 @testable import Simulation
 
-/// What one server does for federation: it writes the person's acts, receives activities, and sends if it has the claim.
+/// One server's part in federation: it writes the user's outbox entries, receives activities, and delivers if it has
+/// the claim.
 final class FederatedGateway {
     let server: Int
     unowned let site: FederatedSite
     private var client: SimulatedClient?
-    /// What happens when an operation has its reply.
+    /// The callbacks of the operations that wait for their replies.
     private var waiting: [(operation: UInt64, then: (Reply) -> Void)] = []
     private(set) var sender: FederatedSender?
     private var nextLook: UInt64 = 0
     private var isClaiming = false
-    /// Something that this server does later. Only planted faults need this.
+    /// Work that this server does later, for the planted faults.
     private var postponed: (time: UInt64, work: () -> Void)?
     private(set) var life = 0
 
@@ -107,7 +108,7 @@ final class FederatedGateway {
         }
     }
 
-    /// Notes that the other site has sent something, if it was silent.
+    /// Notes that the other site has sent something, if it was unreachable.
     func hear(from host: String) {
         let records = tuples(FederationSpaces.hosts, HostRecord.template(of: host))
         guard records.contains(where: { HostRecord($0.tuple.fields)?.silentSince != 0 }) else { return }

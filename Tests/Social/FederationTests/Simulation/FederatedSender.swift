@@ -50,7 +50,7 @@ final class FederatedSender: Recipients {
     func hosts(for entry: OutboxEntry) -> Set<String> { others.filter { isRecipient($0, of: entry) } }
 
     func isRecipient(_ host: String, of entry: OutboxEntry) -> Bool {
-        // The dead server shall have as much to receive as possible.
+        // The dead instance should have as much to receive as possible.
         guard host == site.other.name else { return others.contains(host) }
         switch entry.action {
         case .post: return isForAll(entry.object) || isFollowed(before: entry)
@@ -113,7 +113,7 @@ final class FederatedSender: Recipients {
         if site.world.mutation == .sentApart { finish(number, .answered(status: 202)) }
     }
 
-    /// The document of an act, made of the current data; nil if there is nothing to send.
+    /// The document of an activity, made of the current data; nil if there is nothing to send.
     private func document(_ entry: OutboxEntry) -> [UInt8]? {
         let person = site.other.address.person(site.other.person)
         let object: OutgoingActivity.Object

@@ -78,7 +78,7 @@ final class FederatedSite {
         return lastNumber
     }
 
-    /// A number that no earlier request had, because answers may be late.
+    /// A number that no earlier request had, because responses may be late.
     func nextTask() -> Int {
         lastTask += 1
         return lastTask
@@ -116,7 +116,7 @@ final class FederatedSite {
         return tuples(space, template, at: latest)
     }
 
-    /// Whether nothing is left to send, but what a dead server never takes.
+    /// Whether nothing is left to send, except to the dead instance.
     var isIdle: Bool {
         let records = all(FederationSpaces.hosts, HostRecord.template()).compactMap { HostRecord($0.tuple.fields) }
         let late = all(FederationSpaces.hosts, LateRecord.template).compactMap { LateRecord($0.tuple.fields) }

@@ -3,7 +3,7 @@ import TupleSpace
 
 @testable import Federation
 
-/// What must hold after all faults have ended and everything is sent.
+/// The invariants after all faults have ended and everything is sent.
 extension FederatedWorld {
     // MARK: - The third site
 
@@ -89,10 +89,11 @@ extension FederatedSite {
         all("limited", Template([.any, .any, .any])).compactMap { $0.tuple.fields[2].text.flatMap { Int($0) } }
     }
 
-    /// The id of the tuple that says that the other person follows the one here.
+    /// The id of the tuple that says that the other person follows the local one.
     var follower: UInt64? { all(SiteTuples.relations, SiteTuples.follow(other.fullName, person)).first?.id.rawValue }
 
-    /// The ids of the tuples that say that the person here has asked to follow the other one, and that the other side has agreed.
+    /// The ids of the tuples that say that the local user has asked to follow the other one, and that the other side
+    /// has agreed.
     var follow: (asked: UInt64?, agreed: UInt64?) {
         let agreed = all(FederationSpaces.people, RemoteFollow.template(of: other.fullName, by: person)).first
         return (
@@ -104,7 +105,7 @@ extension FederatedSite {
         all(SiteTuples.boosts, SiteTuples.boost()).map { (Int($0.tuple.fields[1].id ?? 0), $0.id.rawValue) }
     }
 
-    /// What the other person boosts, as far as this site knows.
+    /// The other person's boosts, as far as this site knows them.
     var boosted: [(number: Int, id: UInt64)] {
         let posts = all("limited", Template([.any, .any, .any]))
         return all(SiteTuples.relations, SiteTuples.boosted(by: other.fullName)).map { boost in

@@ -10,18 +10,18 @@ import TupleSpace
 final class FederatedWorld {
     /// Faults that are planted to prove that the simulation finds them.
     enum Mutation: CaseIterable {
-        /// The act is written after its post, and not together with it.
+        /// The outbox entry is written after its post, and not together with it.
         case entryApart
-        /// The mark of an activity is written before its effects.
+        /// The `SeenActivity` is written before its effects.
         case markApart
-        /// An act counts as sent before the other site has answered.
+        /// An activity counts as sent before the other site has responded.
         case sentApart
-        /// A follower is written first, and the answer to the follow later.
+        /// A follower is written first, and the `Accept` later.
         case acceptApart
     }
 
     struct Profile {
-        /// Of 100 messages between the sites.
+        /// The number of lost and of duplicated messages between the sites, out of 100.
         var lost = 0
         var duplicated = 0
         /// Milliseconds.
@@ -75,7 +75,7 @@ final class FederatedWorld {
         nextFault = random.within(1...profile.calm)
         while now < milliseconds { if let violation = advance() { return violation } }
         heal()
-        // Servers that did not answer are tried again after hours at most, or when they send something.
+        // Unreachable instances are tried again after hours at most, or when they send something.
         let end = now + 12 * 3_600_000
         while now < end {
             if let violation = advance() { return violation }

@@ -3,7 +3,8 @@ import TupleSpace
 
 @testable import Federation
 
-/// What a server of the simulation knows, read from its own copy of the tuplespace. It is `Sendable` because the simulation runs in one thread.
+/// The state of a simulated server, read from its own copy of the tuplespace. It is `Sendable` because the simulation
+/// runs in one thread.
 struct GatewayState: KnownState, @unchecked Sendable {
     let gateway: FederatedGateway
 

@@ -4,12 +4,13 @@ import TupleSpace
 
 /// The tuples of a simulated site, besides those of `FederationSpaces`.
 ///
-/// - `blog`: `("post", number, "live" or "deleted")`, the posts of the person here.
+/// - `blog`: `("post", number, "live" or "deleted")`, the posts of the local user.
 /// - `audiences`: `(number, "followed" or "unfollowed")` for each post that is only for followers. It says whether the other site's person followed when
 ///   the post was written. Posts without this tuple mention that person.
-/// - `boosts`: `("boost", number)`, the posts of a third site that the person here boosts.
-/// - `limited`: `("post", uri, text)`, posts from elsewhere.
-/// - `relations`: `("follow", follower, followed, number)`, where the number tells two follows apart, and `("boosted", person elsewhere, post)`.
+/// - `boosts`: `("boost", number)`, the posts of a third site that the local user boosts.
+/// - `limited`: `("post", uri, text)`, remote posts.
+/// - `relations`: `("follow", follower, followed, number)`, where the number tells two follows apart, and
+///   `("boosted", remote user, post)`.
 enum SiteTuples {
     static let audiences = "audiences"
     static let boosts = "boosts"

@@ -5,7 +5,7 @@ import Testing
 
 @Suite("Lists of rules for other servers")
 struct BlocklistTests {
-    /// What the rows of a list mean, as `host kind comment`.
+    /// The rows of a list, as `host kind comment`.
     private func read(_ text: String, usual kind: HostRule.Kind = .block) throws -> [String] {
         let text = try InputText.text(Array(text.utf8), of: "a list")
         return try Blocklist(text, usual: kind).rows.map { row in

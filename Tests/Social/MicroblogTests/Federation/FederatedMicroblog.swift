@@ -4,7 +4,7 @@ import Testing
 import TupleJSON
 import TupleSpace
 
-/// A microblog at https://blog.example that other servers know.
+/// A microblog at https://blog.example that other instances know.
 struct FederatedMicroblog {
     static let address = "https://blog.example"
     static let place = FederationPlace(address: address, cluster: "c1")
@@ -38,7 +38,7 @@ struct FederatedMicroblog {
         try await blog.database.commit(BlogTransaction([.write(key, to: BlogSpaces.settings)]))
     }
 
-    /// The acts that other servers must learn of, without those that this function returned before.
+    /// The outbox entries, without those that this function returned before.
     func takeEntries() async throws -> [OutboxEntry] {
         let server = blog.database.server
         return try await server.takeAll(
@@ -52,7 +52,7 @@ struct FederatedMicroblog {
         return try await blog.posts.post(draft, as: bob)
     }
 
-    // MARK: - People elsewhere
+    // MARK: - Remote users
 
     static func person(_ name: String, at host: String = "b.example") -> RemotePerson {
         var person = RemotePerson(
@@ -66,7 +66,7 @@ struct FederatedMicroblog {
         return person
     }
 
-    /// Applies something that a person elsewhere did. Each call has another digest.
+    /// Applies something that a remote user did. Each call has another digest.
     @discardableResult
     func receive(
         _ kind: VerifiedActivity.Kind, by person: RemotePerson = person("bea"), id: String = "https://b.example/a/1",
@@ -76,7 +76,7 @@ struct FederatedMicroblog {
         return await inbox.apply(VerifiedActivity(kind, by: person, id: id, digest: digest))
     }
 
-    /// A note as another server sends it.
+    /// A note as another instance sends it.
     static func note(
         _ text: String, id: String = "https://b.example/p/1", to: [String] = ["as:Public"], updated: String? = nil,
         pictures: [JSON] = []

@@ -105,7 +105,7 @@ struct FederationActionTests {
             let entries = try await site.takeEntries()
             #expect(entries.map(\.action) == [.profile, .profile, .profile, .deleteAccount])
             #expect(entries.allSatisfy { $0.person == "bob" && $0.object == site.bob.account.id.rawValue })
-            // The follow is gone, and that server still learns why.
+            // The follow is gone, and that instance still learns why.
             #expect(!site.federation.isLinked("bea@b.example"))
             let last = try #require(entries.last)
             #expect(site.outbox.hosts(for: last) == ["b.example"])

@@ -69,7 +69,7 @@ struct FederationAudienceTests {
             #expect(try await site.outbox.publicPost(secret, isSent: false) == nil)
             #expect(try await site.outbox.publicPost(secret, isSent: true)?.original.post.visibility == .private)
 
-            // Later followers do not get it, however long a server does not answer.
+            // Later followers do not get it, however long an instance is unreachable.
             try await blog.relationships.answer(requestBy: "waiting@waiting.example", isAccepted: true, as: site.bob)
             try await follow(site, "late")
             #expect(site.outbox.hosts(for: entry) == ["bea.example", "named.example"])
@@ -78,7 +78,7 @@ struct FederationAudienceTests {
             let edit = try #require(try await site.takeEntries().first)
             #expect(edit.action == .edit && site.outbox.isRecipient("other.example", of: edit))
 
-            // Nothing leaves any more once everybody can become a follower. But the deletion must.
+            // Nothing is delivered any more once everybody can become a follower. But the deletion must be.
             try await approve(false, site, as: site.bob)
             #expect(site.outbox.hosts(for: entry).isEmpty && site.outbox.hosts(for: edit).isEmpty)
             #expect(try await site.outbox.publicPost(secret, isSent: true) == nil)
@@ -102,7 +102,7 @@ struct FederationAudienceTests {
             _ = try await site.takeEntries()
             try await site.blog.posts.delete(secret, as: site.bob)
             var deletion = try #require(try await site.takeEntries().first { $0.action == .deleting })
-            // The courier does this a minute later.
+            // The scheduler does this a minute later.
             deletion.action = .delete
             #expect(site.outbox.hosts(for: deletion) == ["bea.example", "named.example"])
             for name in ["bea", "named", "blocked", "waiting", "other"] {
@@ -141,7 +141,7 @@ struct FederationAudienceTests {
             #expect(site.outbox.addressees(of: more, at: "e.example").map(\.name) == ["eve@e.example"])
             #expect(federation.mayRead(secret.rawValue, "eve@e.example"))
 
-            // Programs can write acts about posts of others.
+            // Programs can write outbox entries about posts of others.
             var forged = OutboxEntry(.post, by: "mallory", id: more.id + 1, object: secret.rawValue)
             #expect(site.outbox.hosts(for: forged).isEmpty)
             (forged.isByServer, forged.to) = (true, ["fan@fan.example"])
@@ -236,7 +236,7 @@ struct FederationAudienceTests {
                 draft.visibility = visibility
                 _ = try await site.blog.posts.post(draft, as: carol)
             }
-            // Carol approves nobody, and mentions nobody elsewhere.
+            // Carol approves nobody, and mentions no remote user.
             #expect(try await site.takeEntries().isEmpty)
         }
     }

@@ -8,7 +8,7 @@ import TupleSpace
 struct FederationFindingTests {
     private typealias Site = FederatedMicroblog
 
-    /// Answers always the same, and counts how often it was asked.
+    /// Always returns the same result, and counts how often it was asked.
     private final class Finder: RemoteFinder {
         private let answer: RemoteFinding
         private let count = Mutex(0)

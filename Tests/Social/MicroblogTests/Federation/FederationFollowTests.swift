@@ -37,7 +37,7 @@ struct FederationFollowTests {
             let undo = try #require(try await site.takeEntries().first)
             #expect(undo.action == .undoFollow && undo.object == follow.object && undo.to == [bea.text])
             #expect(!relationships.relationship(of: "bob", to: bea).isFollowing)
-            // An answer to a request that was withdrawn has no effect, and the next request needs its own answer.
+            // An `Accept` of a withdrawn request has no effect, and the next request needs its own.
             await site.receive(.accept("bob"))
             try await relationships.relate(bea, .follow, true, as: bob)
             #expect(relationships.relationship(of: "bob", to: bea).hasAsked)

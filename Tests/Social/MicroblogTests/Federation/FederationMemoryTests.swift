@@ -8,7 +8,7 @@ struct FederationMemoryTests {
     private typealias Site = FederatedMicroblog
     private static let limit: UInt64 = 1 << 20
 
-    /// An answer of 3,000 bytes to a post here.
+    /// A reply of 3,000 bytes to a local post.
     private func answer(_ number: Int, to post: KnownPost) throws -> VerifiedActivity.Kind {
         .post(try Site.note(String(repeating: "x", count: 3_000), id: "https://b.example/p/\(number)"), answers: post)
     }

@@ -7,7 +7,7 @@ import TupleSpace
 struct FederationMovingTests {
     private typealias Site = FederatedMicroblog
 
-    /// Does the chores until the condition holds. The servers may also do them by themselves meanwhile.
+    /// Runs the maintenance until the condition holds. The servers may also do them by themselves meanwhile.
     private func eventuallyMoved(_ site: FederatedMicroblog, _ condition: () -> Bool) async throws {
         try await eventually("the follows are moved") {
             try? await site.federationMaintenance.runMaintenance()

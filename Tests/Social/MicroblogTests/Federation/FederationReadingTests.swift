@@ -27,7 +27,7 @@ struct FederationReadingTests {
             answer.inReplyTo = "\(Site.address)/posts/\(own)"
             let below = try await site.deliver(answer)
             #expect(try await timelines.context(of: own, for: nil).descendants.map(\.id) == [below])
-            // Everybody may read it at its own server. So likes of it are sent, and it can be boosted.
+            // Everybody may read it at its own instance. So likes of it are sent, and it can be boosted.
             #expect(site.federation.post(uri: "https://b.example/p/1")?.isForAll == true)
             try await site.blog.posts.mark(post, .boost, true, as: site.bob)
             #expect(try await site.takeEntries().last?.action == .boost)
@@ -63,7 +63,7 @@ struct FederationReadingTests {
             try await check()
             await site.receive(.edit(try Site.note("no secret", updated: "2030-01-01T00:00:00Z")))
             try await check()
-            // Nobody here follows carl, and nobody is mentioned.
+            // No local user follows carl, and nobody is mentioned.
             let other = try Site.note("x", id: "https://b.example/p/9", to: ["https://b.example/carl/followers"])
             await site.receive(.post(other, answers: nil), by: Site.person("carl"))
             #expect(site.federation.post(uri: other.id) == nil)
@@ -164,7 +164,7 @@ struct FederationReadingTests {
             let post = try #require(site.federation.post(uri: note.id))
             await site.receive(.undo(.boost(post), id: "https://b.example/x/1"))
             #expect(try await site.home(of: "alice").isEmpty)
-            // Only its own server may say who reads a private post.
+            // A fetched private post is not stored, because its readers would be a guess.
             let secret = try Site.note("x", id: "https://c.example/p/2", to: ["\(Site.address)/users/alice"])
             #expect(try await site.inbox.store([FetchedNote(secret, by: fetched.author)]) == [nil])
         }
@@ -233,7 +233,7 @@ struct FederationReadingTests {
 }
 
 extension FederatedMicroblog {
-    /// Lets somebody here follow a person elsewhere, who accepts.
+    /// Lets a local user follow a remote user, who accepts.
     fileprivate func letFollow(_ person: RemotePerson, as user: SignedInUser) async throws {
         let name = AccountName(person.name)
         try await federation.remember(person)

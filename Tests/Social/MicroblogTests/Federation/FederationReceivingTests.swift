@@ -73,11 +73,11 @@ struct FederationReceivingTests {
             let text = "<a class=\"mention\" href=\"https://blog.example/@bob\">@bob</a> hi @carol"
             let first = VerifiedActivity.Kind.post(try Site.note(text), answers: try site.known(post))
             #expect(await site.receive(first) == .done)
-            // Some servers send the same post in several activities.
+            // Some instances send the same post in several activities.
             await site.receive(first)
             let below = try await blog.timelines.context(of: post, for: nil).descendants
             let reply = try #require(below.first)
-            // A bare name means somebody at the author's server.
+            // A bare name means somebody at the author's instance.
             #expect(below.count == 1 && reply.original.post.message == "@bob hi @carol@b.example")
             #expect(reply.original.post.remote?.uri == "https://b.example/p/1")
             #expect(try await site.notifications(of: site.bob).map(\.notification.kind) == [.mention])
@@ -114,7 +114,7 @@ struct FederationReceivingTests {
             #expect(note.audience == (others.isEmpty ? .direct : .private))
             await site.receive(.post(note, answers: try site.known(post)))
             let reply = TupleID(try #require(site.federation.post(uri: note.id)).id)
-            // The author of the answered post is not addressed, and mallory's program claims to follow bea.
+            // The author of the parent post is not addressed, and mallory's program claims to follow bea.
             let follow = Fact.follow(by: "mallory", "bea@b.example")
             _ = try await site.test.raw("mallory").write(Tuple(follow.fields), to: follow.space, key: nil)
             for reader in ["bob", "carol", "mallory", nil] as [AccountName?] {
@@ -128,7 +128,7 @@ struct FederationReceivingTests {
             // An edit cannot show it to more people.
             await site.receive(.edit(try Site.note("a secret!", updated: "2030-01-01T00:00:00Z")))
             #expect(try await site.blog.timelines.statuses([reply], for: nil).isEmpty)
-            // Nobody here is addressed.
+            // No local user is addressed.
             let strange = try Site.note("x", id: "https://b.example/p/2", to: ["https://b.example/carl"])
             await site.receive(.post(strange, answers: try site.known(post)))
             #expect(site.federation.post(uri: strange.id) == nil)

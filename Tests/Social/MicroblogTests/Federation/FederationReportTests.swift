@@ -21,7 +21,7 @@ struct FederationReportTests {
     func received() async throws {
         try await Site.use { site in
             let post = try site.known(try await site.post("hello"))
-            // Bob does not approve his followers, so this stays here in spite of the name.
+            // Bob does not approve his followers, so this stays on this instance in spite of the name.
             try await site.federation.remember(Site.person("bea"))
             let secret = KnownPost(
                 id: try await site.post("for us, @bea@b.example", .private).rawValue, author: "bob", isForAll: false)
@@ -30,7 +30,7 @@ struct FederationReportTests {
             #expect(first.server == "b.example" && first.name == "bob" && first.comment == "rude")
             #expect(first.posts == [TupleID(post.id)])
             #expect(try await site.notifications(of: site.alice).map(\.notification.kind) == [.report])
-            // The same server again, about the same post.
+            // The same instance again, about the same post.
             await site.receive(report(["bob"], [post], "again"))
             let all = try await reports(site)
             #expect(all.count == 1 && all.first?.comment == "again\nrude")

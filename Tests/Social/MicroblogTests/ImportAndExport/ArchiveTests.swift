@@ -284,7 +284,7 @@ struct ArchiveTests {
             let id = try #require(own.pictures.first?.id)
             let kept = try #require(try await blog.pictures.picture(id, key: nil, for: "carol"))
             #expect(try await kept.content.bytes() == picture)
-            // Nor does it become two for whom it was.
+            // A second import does not duplicate it for either of them.
             #expect(try await bring(bytes, to: blog, as: bob).posts == 0)
             #expect(try await bring(bytes, to: blog, as: carol).posts == 0)
         }
@@ -316,7 +316,7 @@ struct ArchiveTests {
 
     @Test("of more than 4 GiB are read where they say that things are")
     func large() throws {
-        // The file has a hole, which takes neither time nor room.
+        // The file has a hole, which takes neither time nor disk space.
         let file = try file(
             by: """
                 with zipfile.ZipFile(open(1, 'wb', closefd=False), 'w', zipfile.ZIP_DEFLATED) as archive:
@@ -339,7 +339,7 @@ struct ArchiveTests {
         let size = 5 << 30
         let head = zip.begin("backup", byteCount: size, checksum: 0, time: 0)
         let file = try TemporaryFile(head, in: NSTemporaryDirectory())
-        // The file has a hole, which takes neither time nor room.
+        // The file has a hole, which takes neither time nor disk space.
         #expect(lseek(file.descriptor, off_t(size), SEEK_CUR) == off_t(head.count + size))
         try file.append(zip.begin("last", byteCount: 0, checksum: 0, time: 0) + zip.end())
         let archive = try Archive(file) { (file) throws(BlogError) in file }
@@ -361,7 +361,7 @@ struct ArchiveTests {
             try reader.end(fileName: "outbox.json")
             #expect(try await blog.importData(reader.export, as: carol).posts == 2)
             #expect(try await bring(bytes, to: blog, as: carol).posts == 0)
-            // As if it ended behind the first.
+            // As if the file ended after the first post.
             var half = reader.export
             half.posts.removeLast()
             half.posts[0].pictures = []

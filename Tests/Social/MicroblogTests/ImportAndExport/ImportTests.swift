@@ -51,7 +51,7 @@ struct ImportTests {
             #expect(first.leftOut.reasons.map(\.count) == [2])
             let again = try await blog.importData(file, as: carol)
             #expect(again.posts == 0 && again.knownPosts == 6, "\(again)")
-            // What goes out comes back, too.
+            // An export can be imported again.
             let own = try await blog.export(of: carol)
             #expect(own.posts.contains { $0.message == "good morning\n\u{1F5BC} the sun" })
             #expect(try await blog.importData(own, as: carol).posts == 0)
@@ -102,7 +102,7 @@ struct ImportTests {
             )
             #expect(own.posts[1].answers == .init(id: hidden.description, user: "bob"))
 
-            // What was written in this very millisecond could stand in any order.
+            // Posts from the same millisecond could be in any order.
             for number in own.posts.indices { own.posts[number].time? -= 60_000 }
             #expect(try await blog.importData(own, as: carol).posts == 2)
             let posts = try await blog.export(of: carol).posts

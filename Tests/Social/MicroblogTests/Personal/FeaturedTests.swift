@@ -137,7 +137,7 @@ struct FeaturedTests {
             _ = try await blog.posts.post(.init(message: "hello"), as: try await test.signIn("alice"))
             #expect(suggested() == ["alice"])
             try await blog.relationships.relate("carol", .follow, true, as: bob)
-            // Whom he follows already takes nobody's place.
+            // A person whom he follows already takes nobody's place.
             _ = try await blog.posts.post(.init(message: "hello"), as: carol)
             #expect(blog.timelines.suggestions(for: "bob", limit: 1).map(\.account.name) == ["alice"])
             for name in ["mallory", "bob", "alice"] as [AccountName] {

@@ -70,7 +70,7 @@ struct FollowOptionsTests {
             }
             try await blog.relationships.mute("carol", hearsThem: true, seconds: nil, as: bob)
             #expect(try await notices() == 1 && blog.relationships.relationship(of: "bob", to: "carol").isMuting)
-            // A plain one takes over no earlier wish.
+            // A plain mute does not inherit earlier settings.
             try await blog.relationships.relate("carol", .mute, true, as: bob)
             #expect(try await notices() == 0)
             try await blog.relationships.mute("carol", hearsThem: false, seconds: 1, as: bob)

@@ -169,7 +169,7 @@ struct PostFilterTests {
             #expect(try await shown(.by("carol"), to: "bob") == [coffee, tea])
             let match = try #require(try await blog.timelines.status(tea, for: "bob").original.post.filters.first)
             #expect(match.filter.id == filter.id && match.words == ["tea"])
-            // A whole page of it is no end.
+            // A whole page of hidden posts does not end the list.
             #expect(
                 try await blog.timelines.statuses(.everything, StatusPage(limit: 1, maxID: coffee.rawValue), for: "bob")
                     .statuses
@@ -215,7 +215,7 @@ struct PostFilterTests {
             #expect(try await places([.home]) == (1, 1))
             #expect(try await places([.notifications]) == (0, 1))
             #expect(try await places([.thread]) == (1, 0))
-            // What is hidden leaves no gap on a page.
+            // Hidden posts leave no gap on a page.
             _ = try await places([.notifications])
             let shown = try await blog.posts.post(.init(message: "well said", answers: first), as: carol)
             _ = try await blog.posts.post(.init(message: "he dies, I say", answers: first), as: carol)
@@ -258,7 +258,7 @@ struct PostFilterTests {
             for _ in 0..<(BlogLimits.filters - 2) { try await add("a", [.home]) }
             await expectProblem(.tooMany) { try await add("a", [.home]) }
 
-            // Of what a program writes no more words count.
+            // The limit on words also holds for filters that a program writes.
             var filter = PostFilter(title: "a", places: [.home])
             filter.words = (0..<PostFilter.wordLimit).map { _ in .init("tea", isWhole: true) }
             let fields = filter.record(by: "carol").fields

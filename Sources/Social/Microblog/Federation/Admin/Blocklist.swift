@@ -2,8 +2,9 @@ import Federation
 import Localization
 import TupleJSON
 
-/// A list of servers with rules: the CSV that Mastodon exports, or what people share in its place. Spreadsheets change separators, quotes and the order
-/// of columns. Many lists have no columns at all, only a server in each line. Others are JSON.
+/// A list of instances with rules: the CSV that Mastodon exports, or what people share in its place. Spreadsheets
+/// change separators, quotes and the order of columns. Many lists have no columns at all, only an instance on each
+/// line. Others are JSON.
 package struct Blocklist: Sendable {
     /// The size of a file. 50,000 rules with a sentence each take 5 MB.
     package static let maximumBytes = 8 << 20
@@ -18,7 +19,7 @@ package struct Blocklist: Sendable {
 
     /// - Parameters:
     ///   - text: with plain line ends.
-    ///   - kind: the rule for servers about which the list does not say more.
+    ///   - kind: the rule for instances about which the list does not say more.
     init(_ text: String, usual kind: HostRule.Kind) throws(BlogError) {
         if let entries = Self.entries(inJSON: text) {
             for entry in entries { add(entry, usual: kind) }
@@ -74,7 +75,8 @@ package struct Blocklist: Sendable {
 
         /// The columns of a header, or none if the line is no header.
         private static func columns(_ line: Substring, _ separator: UInt8) -> [Column: Int] {
-            // The words in a header may also be in a comment about a server. A line that cannot be parsed is no header.
+            // The words in a header may also be in a comment about an instance. A line that cannot be parsed is no
+            // header.
             guard let fields = try? SeparatedText.rows(line, separator: separator).first?.fields,
                 !fields.contains(where: { (try? ServerName.read($0)) != nil })
             else { return [:] }
@@ -103,7 +105,8 @@ package struct Blocklist: Sendable {
 
     // MARK: - JSON
 
-    /// The entries of a list as GoToSocial exports it, and as Mastodon servers publish it at `/api/v1/instance/domain_blocks`; nil for other text.
+    /// The entries of a list as GoToSocial exports it, and as Mastodon instances publish it at
+    /// `/api/v1/instance/domain_blocks`; nil for other text.
     private static func entries(inJSON text: String) -> [JSON]? {
         guard text.first(where: { !$0.isWhitespace }) == "[" else { return nil }
         // Text that is no JSON is read line by line, which reports each bad line.
@@ -131,7 +134,7 @@ package struct Blocklist: Sendable {
     private mutating func add(line: Substring, usual kind: HostRule.Kind) {
         let line = Self.withoutBullet(String(line).trimmed)
         guard !line.isEmpty, !line.hasPrefix("#"), !line.lowercased().hasPrefix("sep=") else { return }
-        // A comment after the server may have any signs.
+        // A comment after the instance may have any punctuation.
         let separator =
             line.utf8.prefix { $0 != UInt8(ascii: "#") }.first { ",;\t".utf8.contains($0) }
             ?? UInt8(ascii: " ")
@@ -141,7 +144,8 @@ package struct Blocklist: Sendable {
         }
         // Spreadsheets also write empty rows.
         guard let fields = row.first?.fields else { return }
-        // Some lists have all servers in one line. But a link or an account after a server is the reason for its rule.
+        // Some lists have all instances in one line. But a link or an account after an instance is the reason for its
+        // rule.
         let names = fields.filter { !$0.isEmpty }
         let hasReason = names.dropFirst().contains { $0.contains("/") || $0.contains("@") }
         // Parsing only tests whether each field is a host name.
@@ -149,7 +153,7 @@ package struct Blocklist: Sendable {
             for name in names { add(name, nil, RuleChange(), usual: kind) }
             return
         }
-        // There may be a number before the server.
+        // There may be a number before the instance.
         let place = fields.firstIndex { field in
             do throws(ServerName.Problem) { _ = try ServerName.read(field) } catch { return error == .hidden }
             return true
@@ -201,7 +205,7 @@ package struct Blocklist: Sendable {
         }
     }
 
-    /// Lists that were put together name some servers twice. The stricter rule counts.
+    /// Lists that were put together name some instances twice. The stricter rule counts.
     private mutating func combine() {
         var places: [String: Int] = [:]
         var all: [Row] = []
@@ -222,8 +226,8 @@ package struct Blocklist: Sendable {
 
     // MARK: - Export
 
-    /// The rules for servers as Mastodon exports and imports them. It knows no rules for single people.
-    /// - isForAllowed: whether to write the list of allowed servers, which is a file of its own.
+    /// The rules for instances as Mastodon exports and imports them. It knows no rules for single people.
+    /// - isForAllowed: whether to write the list of allowed instances, which is a file of its own.
     package static func text(_ rules: [HostRule], isForAllowed: Bool = false) -> String {
         let rules = rules.filter { !$0.host.contains("@") && ($0.kind == .allow) == isForAllowed }
         let head =

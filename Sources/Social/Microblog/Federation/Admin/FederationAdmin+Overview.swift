@@ -37,13 +37,13 @@ extension FederationAdmin {
         return overview
     }
 
-    /// What was refused within the last week, the latest first.
+    /// The refusals of the last week, the latest first.
     package func refusals() async throws -> [RefusalRecord] {
         try await database.readAll(RefusalRecord.template(), from: FederationSpaces.hosts)
             .compactMap { RefusalRecord($0.tuple.fields) }.sorted { ($1.latest, $0.host) < ($0.latest, $1.host) }
     }
 
-    /// Lets the sender try a silent server at once, as if that server had sent something.
+    /// Makes the sender retry an unreachable instance at once, as if that instance had sent something.
     package func tryNow(_ host: String, by administrator: Administrator) async throws {
         if case .user(let user) = administrator { guard user.role == .admin else { throw BlogError.needs(.admin) } }
         await outbox.hear(from: host)
@@ -62,10 +62,11 @@ extension FederationAdmin {
         }
     }
 
-    /// The number of acts from which the overview no longer counts on.
+    /// The overview stops counting activities at this number.
     package static let countedEntries = 10_000
 
-    /// The acts that the sender has not looked at yet, or that a silent server still has to receive.
+    /// The number of activities that the sender has not looked at yet, or that an unreachable instance still has to
+    /// receive.
     private func pendingEntries(_ silent: [HostRecord]) async throws -> Int {
         let settled = try await outbox.settledRecord()?.entry ?? 0
         let sent = silent.map(\.sent).min().map { min($0, settled) } ?? settled

@@ -1,26 +1,28 @@
 import Federation
 import TupleSpace
 
-/// Why something did not pass between this site and another server. The raw values are in `RefusalRecord.reason`.
+/// The reason why something did not pass between this instance and another. The raw values are in
+/// `RefusalRecord.reason`.
 package enum RefusalReason: String, Sendable, CaseIterable {
     /// The request was not signed, or the signature was wrong or too old.
     case signature
-    /// A rule of the admins refuses the server, or the person.
+    /// A rule of the admins refuses the instance, or the person.
     case blocked
     /// The request could not be understood, or was too long.
     case malformed
-    /// The server sent too much.
+    /// The instance sent too much.
     case flood
-    /// The server did not answer when this site asked for the key or the profile of a sender.
+    /// The instance was unreachable when this one asked for the key or the profile of a sender.
     case silence
-    /// The other server refused what this site sent.
+    /// The other instance refused a delivery.
     case rejected
 }
 
 extension FederationAdmin {
-    /// Records about servers to which no follow leads. Forged requests can name any number of hosts, so all others share the records of the host "".
+    /// The maximum number of records about instances without a follow to or from here. Forged requests can name any
+    /// number of hosts, so all others share the records of the host "".
     static let refusingStrangers = 300
-    /// Records about all servers.
+    /// The maximum number of records about all instances.
     static let refusals = 2_000
     /// How many records one call changes. That is two steps for each, and a transaction has a thousand.
     private static let refusalsAtOnce = 400

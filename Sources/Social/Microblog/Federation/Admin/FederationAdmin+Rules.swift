@@ -16,11 +16,12 @@ package enum Administrator: Sendable {
     }
 }
 
-/// Rules for other servers, and for single people there.
+/// Rules for other instances, and for single remote actors.
 extension FederationAdmin {
-    /// Adds or replaces the rule for a server. If it blocks, the servers forget the people there, with everything that they did here.
+    /// Adds or replaces the rule for an instance. If it blocks, the servers forget that instance's actors, with
+    /// everything that they did here.
     ///
-    /// Moderators may make rules for single people, as they may suspend people here.
+    /// Moderators may make rules for single people, as they may suspend local users.
     package func set(_ rule: HostRule, by user: SignedInUser) async throws {
         var change = RuleChange(rule.kind, comment: rule.comment)
         (change.refusesPictures, change.refusesReports) = (rule.refusesPictures, rule.refusesReports)
@@ -31,7 +32,7 @@ extension FederationAdmin {
         try await change(rule.host, RuleChange(rule.kind, comment: rule.comment), by: .operator(name))
     }
 
-    /// Changes what somebody says about a server, and keeps the rest of its rule.
+    /// Changes the given parts of an instance's rule, and keeps the rest.
     /// - host: as people type or paste it.
     /// - Returns: the new rule. It keeps its id.
     @discardableResult
@@ -94,7 +95,7 @@ extension FederationAdmin {
         try await database.commit(BlogTransaction(by: administrator, atLeast: Self.role(for: host), steps))
     }
 
-    /// Blocks a person elsewhere, as moderators suspend people here, or ends that.
+    /// Blocks a remote user, as moderators suspend local users, or ends that.
     package func suspend(
         _ name: AccountName, _ isSuspended: Bool, reason: String, by user: SignedInUser
     ) async throws {
@@ -108,7 +109,7 @@ extension FederationAdmin {
 
     static func template(for host: String) -> Template { .strings(host, nil, nil) }
 
-    /// The rule for exactly this server or person, as the cluster has it.
+    /// The rule for exactly this instance or person, as the cluster has it.
     package func rule(for host: String) async throws -> StoredRule? {
         let found = try await server.read(
             Self.template(for: host), from: FederationSpaces.rules, timeout: .none, consistency: .linearizable)
@@ -127,7 +128,7 @@ extension FederationAdmin {
         return host
     }
 
-    /// - Throws: `tooMany` if there is no room for so many new rules.
+    /// - Throws: `tooMany` if so many new rules would exceed the limit.
     func checkRoom(for new: Int) async throws {
         let found = try await server.count(Self.anyRule, in: FederationSpaces.rules, consistency: .local)
         let count = Int(clamping: found.count)
@@ -156,15 +157,15 @@ package struct RuleList: Sendable {
     package var rules: [StoredRule] = []
     /// The number of rules that were sought.
     package var count = 0
-    /// The last server on this page, if there is a next one.
+    /// The last instance on this page, if there is a next one.
     package var next: String?
 }
 
 extension FederationAdmin {
     /// The rules in alphabetical order, as this server knows them.
     /// - Parameters:
-    ///   - text: a part of the server's name or of the comment.
-    ///   - last: the last server on the page before.
+    ///   - text: a part of the instance's name or of the comment.
+    ///   - last: the last instance on the page before.
     package func rules(like text: String = "", after last: String = "", limit: Int) -> RuleList {
         let text = text.trimmed.lowercased()
         let all = sortedRules()
@@ -193,7 +194,8 @@ extension FederationAdmin {
         }.sorted { $0.rule.host < $1.rule.host }
     }
 
-    /// The rules for servers that everybody may know, if an admin has published them; nil otherwise. Comments are only for admins.
+    /// The rules for instances that everybody may know, if an admin has published them; nil otherwise. Comments are
+    /// only for admins.
     package var publishedRules: [HostRule]? {
         guard federation.setting?.publishesRules ?? false else { return nil }
         return sortedRules().compactMap { stored in

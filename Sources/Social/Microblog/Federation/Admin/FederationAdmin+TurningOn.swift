@@ -5,7 +5,7 @@ import TupleSpace
 /// How admins and operators turn federation on and off.
 extension FederationAdmin {
     /// - servers: the names of the cluster's members. Without them, the addresses of former members count, too.
-    /// - isOnlyForAllowed: whether only allowed servers may federate with this site; nil to leave this as it was.
+    /// - isOnlyForAllowed: whether only allowed instances may federate with this site; nil to leave this as it was.
     /// - Throws: `invalid` with the first problem that must be solved. It also throws if the address would change.
     package func turnOn(
         by user: SignedInUser, among servers: [String]? = nil, isOnlyForAllowed: Bool? = nil
@@ -162,8 +162,8 @@ extension FederationAdmin {
     /// The largest number of fields that tuples of these spaces have. Longer ones do no harm.
     private static let usualFields = 6
 
-    /// Steps that change nothing. A transaction with so many steps fails while a server of an earlier version is a member, and such a server would
-    /// accept posts without telling other servers.
+    /// Steps that change nothing. A transaction with so many steps fails while a server of an earlier version is a
+    /// member, and such a server would accept posts without federating them.
     static let padding = Array(
         repeating: Transaction.Step.absent(space: BlogSpaces.settings, .init(Template.strings("federation padding"))),
         count: Limits.fewSteps)
@@ -213,7 +213,7 @@ enum FederationPolicies {
     private static let serverOnly = Rule([[server]])
     private static let closed = Policy(write: serverOnly, read: serverOnly, take: serverOnly)
 
-    /// Users write acts in the transactions of their actions, so each act must name its writer.
+    /// Users write outbox entries in the transactions of their actions, so each entry must name its writer.
     private static let out = Policy(
         write: Rule([[.fieldIsCaller(0), server]]), read: serverOnly, take: serverOnly)
 

@@ -1,6 +1,6 @@
 import Synchronization
 
-/// What admins and operators do with federation: turn it on and off, make rules, and look at its state.
+/// The operations of admins and operators on federation: turn it on and off, make rules, and look at its state.
 package final class FederationAdmin: BlogService {
     let database: BlogDatabase
     let accounts: AccountService

@@ -1,7 +1,7 @@
 import Federation
 import Localization
 
-/// What somebody says about a server. Everything that is nil stays as it was.
+/// A change to the rule for an instance. Everything that is nil stays as it was.
 package struct RuleChange: Hashable, Sendable {
     package var kind: HostRule.Kind?
     package var comment: String?

@@ -5,11 +5,11 @@ import TupleSpace
 
 /// A list of rules that somebody wants to apply, and what it would change.
 ///
-/// One transaction has no room for 50,000 rules. So the new rules are stored first, without any effect, in several tuples
-/// `("import", id, number, parts, rules)`. They expire after an hour. To apply them, one transaction writes `("import", id)`. After that, any server puts
-/// the rules into force, part by part, even if others die meanwhile.
+/// One transaction cannot hold 50,000 rules. So the new rules are stored first, without any effect, in several tuples
+/// `("import", id, number, parts, rules)`. They expire after an hour. To apply them, one transaction writes
+/// `("import", id)`. After that, any server puts the rules into force, part by part, even if others die meanwhile.
 package struct RuleImport: Sendable {
-    /// The servers of a kind of change.
+    /// The instances that one kind of change affects.
     package struct Change: Sendable {
         package var count = 0
         package var examples: [String] = []
@@ -27,7 +27,7 @@ package struct RuleImport: Sendable {
     /// Rules that would refuse less than now. They are only applied if the admin wants that.
     package var weaker = Change()
     package var unchanged = 0
-    /// The people here whose follows would end, in both directions, each with the number of these.
+    /// The local users whose follows would end, in both directions, each with the number of these.
     package var people: [(name: AccountName, follows: Int)] = []
     package var leftOut = SkippedItems()
 
@@ -85,7 +85,7 @@ extension FederationAdmin {
     /// Reads a list of rules, and finds out what it would change. Nothing changes until `applyImport`.
     /// - Parameters:
     ///   - text: the file with plain line ends.
-    ///   - kind: the rule for servers about which the list does not say more.
+    ///   - kind: the rule for instances about which the list does not say more.
     ///   - isWeakening: whether to apply rules that refuse less than now, too.
     package func prepareImport(
         _ text: String, usual kind: HostRule.Kind = .block, isWeakening: Bool = false, by administrator: Administrator
@@ -133,7 +133,7 @@ extension FederationAdmin {
         return result
     }
 
-    /// The people here who follow somebody, or are followed by somebody, whom only the new rules block.
+    /// The local users who follow somebody, or are followed by somebody, whom only the new rules block.
     private func follows(
         endedBy new: [HostRule], _ known: [String: HostRule]
     ) async throws -> [(name: AccountName, follows: Int)] {
@@ -149,7 +149,8 @@ extension FederationAdmin {
             guard let other = names.first(where: \.isRemote), let own = names.first(where: { !$0.isRemote }) else {
                 continue
             }
-            // A server's people may have another host in their names. A program without an index knows only the names.
+            // An instance's people may have another host in their names. A program without an index knows only the
+            // names.
             let places = [other.text.lowercased(), federation.person(other)?.host].compactMap { $0 }
             if places.contains(where: after.blocks), !places.contains(where: before.blocks) {
                 counts[own, default: 0] += 1

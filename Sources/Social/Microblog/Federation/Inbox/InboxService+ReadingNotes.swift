@@ -2,28 +2,30 @@ import ByteCoding
 import Federation
 import TupleSpace
 
-/// Makes posts of the notes that other servers send.
+/// Converts the notes of other instances to posts.
 extension InboxService {
     static let longestAddress = 600
     /// The people whom one note can name.
     private static let peoplePerNote = 500
-    /// The people elsewhere who are noted as readers of a private post, so that their answers are accepted.
+    /// The maximum number of remote actors who are stored as readers of a private post, so that their replies are
+    /// accepted.
     private static let remoteReaderLimit = 20
     /// The people whose names are added to the text.
     private static let namedPeople = 5
 
-    /// The people here for whom a note is.
+    /// The readers of a note.
     private struct Readers {
-        /// Those whom it addresses or mentions.
+        /// The local users whom it addresses or mentions.
         var people: [AccountName] = []
-        /// The same on other servers, as far as they are known.
+        /// The remote actors whom it addresses or mentions, as far as they are known.
         var remote: [AccountName] = []
-        /// Whether anybody here follows the author, or waits for an answer. A post may arrive before that answer, and is hidden until then.
+        /// Whether a local user follows the author, or waits for an `Accept`. A post may arrive before the `Accept`,
+        /// and is hidden until then.
         var areFollowers = false
     }
 
-    /// A post with the content of a note; nil if nobody here may read it.
-    /// - uri: the address of the answered post if that is elsewhere.
+    /// A post with the content of a note; nil if no local user may read it.
+    /// - uri: the address of the parent post if that is remote.
     func post(
         from note: Note, answering answered: KnownPost?, at uri: String?, by person: RemotePerson
     ) -> Post? {
@@ -53,7 +55,8 @@ extension InboxService {
         let (pictures, links) = Self.pictures(of: note)
         limited.details.images = pictures
         var text = RemoteText.withNames(note.message, here: site?.host, from: name.host ?? "")
-        // Some servers mention people without writing their names. The author of the answered post hears of the answer itself.
+        // Some instances mention people without writing their names. The author of the parent post is notified of the
+        // reply anyway.
         let parts = MessagePart.parts(of: text)
         let unnamed = people.filter { name in
             name.text != answered?.author
@@ -87,7 +90,7 @@ extension InboxService {
         }
     }
 
-    /// The pictures of a note, and the addresses of what is no picture.
+    /// The pictures of a note, and the addresses of its other attachments.
     private static func pictures(of note: Note) -> (pictures: [AttachedPicture], links: [String]) {
         var (pictures, links) = ([AttachedPicture](), [String]())
         for attachment in note.attachments {
@@ -111,7 +114,7 @@ extension InboxService {
 }
 
 extension AttachedPicture {
-    /// A picture on another server. If its size is unknown, pages leave the room that most photos need.
+    /// A remote picture. If its size is unknown, pages reserve the space that most photos need.
     fileprivate init(from url: String, description: String, size: (width: Int, height: Int)?) {
         var hash = StableHash()
         Array(url.utf8).withUnsafeBytes { hash.mix($0) }
@@ -123,10 +126,10 @@ extension AttachedPicture {
 }
 
 extension BlogIndex.State {
-    /// An answer from elsewhere has the topic of the answered post, unless only some people may post there.
+    /// A remote reply has the topic of its parent, unless only some people may post there.
     fileprivate func topic(ofAnswerTo post: UInt64?) -> String {
         guard let post, let place = posts[post] else { return Post.noTopic }
-        // The answer may have other readers.
+        // The reply may have other readers.
         if limited.visibility(of: post)?.isClosed ?? false { return Post.noTopic }
         if place.topic != PostTable.noTopic {
             let key = topics.key(of: place.topic)

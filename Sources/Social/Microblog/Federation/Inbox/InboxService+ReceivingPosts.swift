@@ -1,9 +1,9 @@
 import Federation
 import TupleSpace
 
-/// What people elsewhere do with their posts.
+/// Applies new, edited, boosted and deleted remote posts.
 extension InboxService {
-    /// - Returns: false if there is nothing to store: nobody here may read the post, or it is known.
+    /// - Returns: false if there is nothing to store: no local user may read the post, or it is known.
     func post(
         _ note: Note, _ answered: KnownPost?, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction
     ) async throws -> Bool {
@@ -12,7 +12,7 @@ extension InboxService {
             if try await deliver(id, by: AccountName(activity.person.name), &transaction) { return true }
             // This may be an edit that arrived together with the post.
             return note.updated == nil ? false : try await edit(note, activity, &transaction)
-        // Servers may send a post again after its deletion.
+        // Instances may send a post again after its deletion.
         case .gone: return false
         case .unknown:
             return try await self.steps(
@@ -20,7 +20,7 @@ extension InboxService {
         }
     }
 
-    /// Makes news of a post that was fetched before its own server sent it.
+    /// Treats a post as new that was fetched before its instance delivered it.
     private func deliver(_ id: UInt64, by name: AccountName, _ transaction: inout BlogTransaction) async throws -> Bool
     {
         let tuple = index.read { state -> UInt64? in
@@ -62,7 +62,7 @@ extension InboxService {
         guard
             var new = post(from: note, answering: known.parent, at: limited.remote?.answers, by: activity.person)
         else {
-            // The new version is for nobody here. So the former text must not stay public.
+            // No local user may read the new version. So the old text must not stay public.
             guard !limited.visibility.isClosed else { return false }
             try await delete(note.id, by: name, &transaction)
             return true
@@ -77,7 +77,7 @@ extension InboxService {
             new.limited?.audience = limited.audience
         }
         guard new.fields != old.fields else { return false }
-        // One former version is enough: the other server may send any number.
+        // One former version is enough: the other instance may send any number.
         let edits = Template([.literal(.string("edit")), .literal(.name(name)), .literal(.id(known.id)), .any, .any])
         let edit = Fact.edit(by: name, post: known.id, message: old.message, limited.details)
         transaction.add(.takeIfAny(space: edit.space, .init(edits)))
@@ -89,7 +89,7 @@ extension InboxService {
     /// The facts about a deleted post that go in the same transaction. All others expire.
     private static let factsAtOnce = 500
 
-    /// Takes a post with what was said about it, and remembers that it is deleted: servers may send it again later.
+    /// Takes a post with the facts about it, and remembers that it is deleted: instances may send it again later.
     func delete(_ uri: String, by name: AccountName, _ transaction: inout BlogTransaction) async throws {
         let known = index.read { state -> (id: UInt64, tuple: UInt64)? in
             guard let id = state.federation.post(uri: uri), state.author(ofPost: id) == name else { return nil }

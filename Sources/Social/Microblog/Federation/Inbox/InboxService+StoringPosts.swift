@@ -2,11 +2,11 @@ import Federation
 import Sodium
 import TupleSpace
 
-/// Stores posts from elsewhere, each once, and links those that answer each other, in whatever order they arrive. They are limited posts, so that
-/// threads, searches, reports and rights work as for posts by people here.
+/// Stores remote posts, each once, and links replies to their parents, in whatever order they arrive. They are limited
+/// posts, so that threads, searches, reports and rights work as for local posts.
 ///
-/// Several servers may do this at the same time. So a transaction fails if another server has just stored the same post, the answered post, or an
-/// answer. Then this server looks again.
+/// Several servers may do this at the same time. So a transaction fails if another server has just stored the same
+/// post, its parent, or a reply. Then this server looks again.
 extension InboxService {
     private static let postLease = Timeout.milliseconds(FederationLimits.postMilliseconds)
     private static let tries = 8
@@ -14,10 +14,10 @@ extension InboxService {
     // MARK: - Fetched posts
 
     /// Stores posts that were fetched, and not sent to this site. They notify nobody.
-    /// - notes: the oldest first, so that an answer finds its post.
-    /// - Returns: the posts' ids here, also of those that were known; nil for a post that cannot be stored.
+    /// - notes: the oldest first, so that a reply finds its parent.
+    /// - Returns: the posts' local ids, also of those that were known; nil for a post that cannot be stored.
     package func store(_ notes: [FetchedNote]) async throws -> [TupleID?] {
-        // An index that is being built may lack the answers to these posts.
+        // An index that is being built may lack the replies to these posts.
         guard index.isCurrent else { throw BlogError.reading }
         var ids: [TupleID?] = []
         for fetched in notes { ids.append(try await store(fetched)) }
@@ -32,7 +32,7 @@ extension InboxService {
             case .gone: return nil
             case .unknown: break
             }
-            // Who else may read the post would be a guess.
+            // For other audiences, the readers of a fetched post would be a guess.
             guard [.public, .unlisted].contains(note.audience), !federation.isBlocked(author),
                 federation.setting?.state == .on
             else {
@@ -53,11 +53,11 @@ extension InboxService {
         return index.read { $0.federation.post(uri: note.id) }.map { TupleID($0) }
     }
 
-    // MARK: - What is here
+    // MARK: - Stored posts
 
     enum Presence {
         case stored(UInt64)
-        /// The post was here within the last days, and was deleted.
+        /// The post was stored within the last days, and was deleted.
         case gone
         case unknown
     }
@@ -72,10 +72,10 @@ extension InboxService {
         return index.read { $0.federation.post(uri: uri) }.map { .stored($0) } ?? .gone
     }
 
-    // MARK: - Marks
+    // MARK: - Seen posts
 
-    /// Marks a post that was received or deleted before. The digest of an activity does not tell, because servers send a post again in another
-    /// activity.
+    /// The digest that records a post that was received or deleted before. The digest of an activity is not enough,
+    /// because instances send a post again in another activity.
     private static func mark(of uri: String) -> [UInt8] { SHA256.hash("post \(uri)") }
 
     /// The steps that keep a deleted post from being stored again for some time.
@@ -87,7 +87,8 @@ extension InboxService {
         ]
     }
 
-    /// An answer to a missing post is announced for a minute: `(SHA-256, answer)` in `FederationSpaces.marks`. After that, all servers know it.
+    /// A reply to a missing post is announced for a minute: `(SHA-256, answer)` in `FederationSpaces.marks`. After
+    /// that, all servers know it.
     private static let announcementLease = Timeout.milliseconds(60_000)
 
     private static func digest(ofAwaited uri: String) -> [UInt8] { SHA256.hash("awaited \(uri)") }
@@ -97,16 +98,16 @@ extension InboxService {
 
     // MARK: - The transaction
 
-    /// The answers that one transaction links to their post.
+    /// The replies that one transaction links to their parent.
     private static let answersAtOnce = 500
     /// The difference between the time of a post and that in its id from which people see the former.
     private static let noticedMilliseconds: UInt64 = 60_000
 
-    /// Adds the steps that store a post, and link it to the answered post and to the answers that are here.
+    /// Adds the steps that store a post, and link it to its parent and to its stored replies.
     /// - Parameters:
-    ///   - answered: the answered post, if the caller knows it.
-    ///   - isFetched: whether the post was not sent to this site. Then it is no news.
-    /// - Returns: false if nobody here may read the post.
+    ///   - answered: the parent post, if the caller knows it.
+    ///   - isFetched: whether the post was fetched rather than delivered. Then it notifies nobody.
+    /// - Returns: false if no local user may read the post.
     func steps(
         toStore note: Note, answering answered: KnownPost?, by person: RemotePerson, isFetched: Bool,
         _ transaction: inout BlogTransaction
@@ -146,7 +147,7 @@ extension InboxService {
         } else if let uri {
             announce(answer: place, to: uri, &transaction)
         }
-        // False dates could make a ring of answers. Each answer must have a higher id than its post.
+        // False dates could make a cycle of replies. Each reply must have a higher id than its parent.
         for answer in answers.prefix(Self.answersAtOnce) where answer.id > id ?? .max {
             let (other, lease) = (Transaction.Field.value(.id(answer.id)), lease(ofFactsAbout: answer.id))
             transaction.add(Self.link(other, by: answer.author, to: place, of: post.user, lease: lease))
@@ -155,7 +156,7 @@ extension InboxService {
         return true
     }
 
-    /// The post that a note answers, and its address if it is elsewhere.
+    /// The post that a note replies to, and its address if it is remote.
     private func parent(
         of note: Note, _ known: KnownPost?, by person: RemotePerson, _ transaction: inout BlogTransaction
     ) async throws -> (post: KnownPost?, uri: String?) {
@@ -173,7 +174,7 @@ extension InboxService {
                 transaction.add(.absent(space: FederationSpaces.marks, .init(exactly: [.bytes(Self.mark(of: uri))])))
             }
         }
-        // An answer would reveal the topic of a post that its author may not read.
+        // A reply would reveal the topic of a post that the reply's author may not read.
         if let post = found, !post.isForAll, !AccountName(post.author).isRemote,
             !federation.mayRead(post.id, person.name)
         {
@@ -182,7 +183,8 @@ extension InboxService {
         return (found, uri)
     }
 
-    /// The answers to a post that has not been here. The transaction fails if another server stores a further one.
+    /// The stored replies to a post that is not stored yet. The transaction fails if another server stores a further
+    /// one.
     private func answers(
         to uri: String, _ transaction: inout BlogTransaction
     ) async throws(Failure) -> [(id: UInt64, author: AccountName)] {
@@ -199,14 +201,14 @@ extension InboxService {
         return index.read { $0.answersWithoutParent(to: uri) }
     }
 
-    /// Tells the server that stores the answered post of a new answer.
+    /// Announces a new reply to the server that will store its parent.
     private func announce(answer: Transaction.Field, to uri: String, _ transaction: inout BlogTransaction) {
         transaction.add(.takeIfAny(space: FederationSpaces.marks, .init(Self.announcement(of: uri))))
         let fields = [.value(.bytes(Self.digest(ofAwaited: uri))), answer]
         transaction.add(.write(space: FederationSpaces.marks, .init(fields), lease: Self.announcementLease))
     }
 
-    /// An id for a post that is older than its tuple: above that of the answered post, and below those of the answers.
+    /// An id for a post that is older than its tuple: above that of the parent post, and below those of the replies.
     ///
     /// The upper 48 bits of an id are a time. No tuple's own id reaches the next bit: see `PostService.write`. The others are random, so that nobody
     /// can occupy the ids of a moment.
@@ -219,7 +221,7 @@ extension InboxService {
 
     // MARK: - Facts
 
-    /// What is said about a post stays a little longer than the post.
+    /// The facts about a post stay a little longer than the post.
     private static let factLease = Timeout.milliseconds(FederationLimits.postMilliseconds + FederationLimits.day)
 
     func lease(ofFactsAbout post: UInt64) -> Timeout {
@@ -227,7 +229,7 @@ extension InboxService {
             ? .milliseconds(FederationLimits.markedPostMilliseconds) : Self.factLease
     }
 
-    /// Says that a post answers another one.
+    /// The step that records a post as a reply to another one.
     private static func link(
         _ answer: Transaction.Field, by author: AccountName, to post: Transaction.Field, of other: AccountName,
         lease: Timeout
@@ -255,7 +257,7 @@ extension BlogDatabase {
         }
     }
 
-    /// The ids by which other servers know their own posts among these. The index has only hashes of them.
+    /// The ids by which other instances know the remote posts among these. The index has only hashes of them.
     func addresses(ofRemotePosts posts: [TupleID]) async throws(Failure) -> [String] {
         let tuples = index.read { state in
             posts.compactMap { state.federation.posts[$0.rawValue] == nil ? nil : state.limited[$0.rawValue]?.tuple }

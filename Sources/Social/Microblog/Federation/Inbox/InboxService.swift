@@ -9,18 +9,18 @@ package struct InboxService: BlogService {
     let moderation: ModerationService
 
     package enum Outcome: Sendable {
-        /// Answer 202, also if the act was applied before or has no effect.
+        /// Respond with 202, also if the activity was applied before or has no effect.
         case done
-        /// Answer 503. For example, the cluster has no leader, or no memory is left.
+        /// Respond with 503. For example, the cluster has no leader, or no memory is left.
         case later
     }
 
-    /// How often an act is tried if other servers change the same data at the same time.
+    /// How often an activity is tried if other servers of the cluster change the same data at the same time.
     private static let tries = 8
 
-    /// Applies an act in one transaction, with its `SeenActivity`.
+    /// Applies an activity in one transaction, with its `SeenActivity`.
     package func apply(_ activity: VerifiedActivity) async -> Outcome {
-        // An index that is being built may lack the post that is answered, edited or deleted.
+        // An index that is being built may lack the post that is replied to, edited or deleted.
         guard index.isCurrent else { return .later }
         let applied: Void? = await log.attempt(to: "apply an incoming activity") { try await applyOrThrow(activity) }
         return applied == nil ? .later : .done
@@ -36,7 +36,7 @@ package struct InboxService: BlogService {
                 if let transaction = try await transaction(for: activity) { try await federation.run(transaction) }
                 return
             } catch let failure as Failure where failure.code == .statementFailed {
-                // Either the act was applied before, or the data has changed since this server read it.
+                // Either the activity was applied before, or the data has changed since this server read it.
                 if try await isKnown(activity.digest) { return }
                 if attempt == Self.tries { throw failure }
             }
@@ -50,7 +50,7 @@ package struct InboxService: BlogService {
         ).tuple != nil
     }
 
-    /// The transaction that applies an act; nil if the act has no effect.
+    /// The transaction that applies an activity; nil if the activity has no effect.
     private func transaction(for activity: VerifiedActivity) async throws -> Transaction? {
         let name = AccountName(activity.person.name)
         var transaction = BlogTransaction(federating: .nothing)
@@ -80,7 +80,8 @@ package struct InboxService: BlogService {
         case .report(let report): guard try await store(report, from: activity.person, &transaction) else { return nil }
         }
         switch activity.kind {
-        // A follow or move has stored the person already. Deletions are often of people whom nobody here knows, and a report is from a server.
+        // A follow or move has stored the actor already. Deletions often come from unknown actors, and a report comes
+        // from an instance.
         case .follow, .move, .delete, .report: break
         default:
             try await federation.steps(
@@ -91,19 +92,19 @@ package struct InboxService: BlogService {
 
     // MARK: - Follows
 
-    /// The time after an `Undo` in which a copy of the ended `Follow` is late, in milliseconds. Senders repeat an activity within a minute if they
-    /// got no answer.
+    /// The time after an `Undo` in which a copy of the ended `Follow` is late, in milliseconds. Senders repeat an
+    /// activity within a minute if they got no response.
     private static let lateMilliseconds: UInt64 = 60_000
 
-    /// Marks a follow that has just ended.
+    /// The digest that records a follow that has just ended.
     private static func end(ofFollowOf followed: AccountName, by follower: AccountName) -> [UInt8] {
         SHA256.hash("unfollowed \(follower) \(followed)")
     }
 
     /// Refuses a late copy of a `Follow` that was undone meanwhile.
     ///
-    /// Some servers send the very same activity when somebody follows again. They could not tell that this one was ignored, so they get a `Reject`, and
-    /// the person can follow again a minute later.
+    /// Some instances send the very same activity when somebody follows again. They could not tell that this one was
+    /// ignored, so they get a `Reject`, and the person can follow again a minute later.
     /// - Returns: nil for any other follow.
     private func refusal(ofCopy activity: VerifiedActivity, to followed: AccountName) async throws(Failure)
         -> Transaction?
@@ -139,7 +140,8 @@ package struct InboxService: BlogService {
         let isWaiting = try await mustWait(found.tuple?.id, of: followed, by: follower, &transaction)
         let follow: BlogTransaction.StepReference
         if found.tuple == nil {
-            // Some servers send the very same activity when somebody follows again. Its mark is from the follow that has ended.
+            // Some instances send the very same activity when somebody follows again. Its `SeenActivity` is from the
+            // follow that has ended.
             let mark = Template([.literal(.bytes(activity.digest))])
             transaction.add(.takeIfAny(space: FederationSpaces.marks, .init(mark)))
             transaction.add(.absent(space: fact.space, .init(fact.template)))
@@ -153,7 +155,7 @@ package struct InboxService: BlogService {
             transaction.add(.replace(former, with: record.fields))
         }
         let person = try await federation.steps(toRemember: activity.person, in: &transaction, isLinked: true)
-        // Before anybody follows, the person must be there for good: otherwise, their inbox would be forgotten.
+        // The actor's lease must be removed before the follow is stored: otherwise, their inbox would be forgotten.
         if let person { _ = try await server.renew(person, in: FederationSpaces.people, lease: .forever) }
         guard !isWaiting else { return }
         var accept = OutboxEntry(.accept, by: followed.text, isByServer: true)
@@ -183,13 +185,13 @@ package struct InboxService: BlogService {
         return true
     }
 
-    /// Somebody elsewhere accepts a follow by a person here.
+    /// A remote actor accepts a local user's follow.
     /// - Returns: false if there is no such follow, or it was accepted before.
     private func accept(
         _ follower: AccountName, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction
     ) async throws(Failure) -> Bool {
         let fact = Fact.follow(by: follower, AccountName(activity.person.name))
-        // The answer may be faster than this server, which learns of the follow from another one.
+        // The `Accept` may arrive before this server has learned of the follow from the server that wrote it.
         let follow = try await server.read(
             fact.template, from: fact.space, timeout: .none, consistency: .linearizable
         ).tuple
@@ -207,7 +209,7 @@ package struct InboxService: BlogService {
         return true
     }
 
-    /// Somebody elsewhere refuses a follow by a person here, or ends it.
+    /// A remote actor rejects a local user's follow, or ends it.
     private func reject(_ follower: AccountName, by name: AccountName, _ transaction: inout BlogTransaction) {
         let fact = Fact.follow(by: follower, name)
         transaction.add(.takeIfAny(space: fact.space, .init(fact.template)))
@@ -244,7 +246,7 @@ package struct InboxService: BlogService {
         return true
     }
 
-    /// What is said about a post from elsewhere expires a little later than the post.
+    /// The facts about a remote post expire a little later than the post.
     func lease(ofFactsAbout post: KnownPost) -> Timeout {
         AccountName(post.author).isRemote
             ? .milliseconds(FederationLimits.postMilliseconds + FederationLimits.day) : .forever

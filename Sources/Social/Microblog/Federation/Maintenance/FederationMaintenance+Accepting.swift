@@ -1,18 +1,18 @@
 import Federation
 import TupleSpace
 
-/// People here who no longer approve their followers.
+/// Handles local users who stop approving their followers.
 extension FederationMaintenance {
     /// The follows that one transaction accepts.
     private static let acceptedAtOnce = 100
 
-    /// Tells people elsewhere that their follows count now, because the person here accepts everybody.
+    /// Sends an `Accept` to waiting remote followers, because the local user now accepts everybody.
     func acceptWaitingFollowers() async throws {
         for (id, record) in index.read(\.requests.accepting).sorted(by: { $0.key < $1.key }).prefix(10) {
             guard record.values.count == 1, let start = record.values[0].id else { continue }
             let known = Transaction.TemplateExpression(record.template)
             let template = Template.strings("follow", nil, record.by.text)
-            // Whoever followed later was accepted at once.
+            // Later follows were accepted at once.
             let page = Page(limit: Self.acceptedAtOnce, after: TupleID(start), before: TupleID(id))
             let (follows, next, _) = try await server.readAll(
                 template, from: BlogSpaces.relations, page: page, consistency: .local)

@@ -1,9 +1,10 @@
 import Federation
 import TupleSpace
 
-/// Keeps other servers from filling the memory. Our servers write for them, so the tuplespace's quotas for users do not apply.
+/// Keeps other instances from filling the memory. Our servers write for them, so the tuplespace's quotas for users do
+/// not apply.
 extension InboxService {
-    /// Whether anything more from elsewhere may be stored. The last eighth of the users' memory is for people here.
+    /// Whether more remote data may be stored. The last eighth of the users' memory is reserved for local users.
     func hasRoom() async throws(Failure) -> Bool {
         let report = try await server.memory(of: [], consistency: .local)
         return report.limit == 0 || report.total < report.shared - report.shared / 8
@@ -11,21 +12,22 @@ extension InboxService {
 }
 
 extension FederationMaintenance {
-    /// Deletes the oldest posts from elsewhere if there are too many, or if they take more than a quarter of the users' memory.
+    /// Deletes the oldest remote posts if there are too many, or if they take more than a quarter of the users' memory.
     func limitPosts() async throws {
         let (count, memory) = index.read { ($0.federation.posts.count, $0.federation.posts.memory) }
         guard count > 0 else { return }
         let report = try await server.memory(of: [], consistency: .local)
         let room = min(FederationLimits.postMemory, report.limit == 0 ? .max : Int(clamping: report.shared / 4))
         guard count > FederationLimits.posts || memory > room else { return }
-        // One more percent is deleted, so that the next posts find room without another search.
+        // One more percent is deleted, so that the next posts fit without another search.
         try await forgetPosts(beyond: FederationLimits.posts * 99 / 100, memory: room - room / 100)
     }
 
     /// The posts that are looked at in one go. Other requests get their turn in between.
     private static let lookedAt = 2_000
 
-    /// Deletes the oldest posts from elsewhere, with what was said about them, until both limits hold. Posts that somebody answered or marked come last.
+    /// Deletes the oldest remote posts, with the facts about them, until both limits hold. Posts with replies, likes,
+    /// boosts or bookmarks are deleted last.
     /// - memory: bytes, as `RemotePostTable` estimates them.
     func forgetPosts(beyond count: Int, memory: Int = .max) async throws {
         var excess = index.read {
@@ -61,7 +63,8 @@ extension FederationMaintenance {
 }
 
 extension VerifiedActivity.Kind {
-    /// Whether the deed removes more than it stores, or answers somebody here. Such deeds are applied however full the memory is.
+    /// Whether the action removes more than it stores, or responds to a local user's follow. Such actions are applied
+    /// however full the memory is.
     var needsNoRoom: Bool {
         switch self {
         case .delete, .deleteAccount, .undo, .accept, .reject: true

@@ -1,15 +1,16 @@
 import Federation
 import TupleSpace
 
-/// What the servers do in the background while federation is on, and for a week after it was turned off. Each transaction checks the present
-/// state, so all servers may do this at once.
+/// The maintenance that the servers do while federation is on, and for a week after it was turned off. Each transaction
+/// checks the present state, so all servers may do this at once.
 struct FederationMaintenance: BlogService {
     let database: BlogDatabase
     let federation: FederationService
     let federationAdmin: FederationAdmin
 
-    /// Runs until the task is cancelled: makes the key and names the cluster after federation was turned on, tells followers after it was turned off,
-    /// and keeps the numbers of people, posts and marks within their limits.
+    /// Runs until the task is cancelled: makes the key and names the cluster after federation was turned on, rejects
+    /// remote followers after it was turned off, and keeps the numbers of remote actors, remote posts and seen
+    /// activities within their limits.
     func run() async {
         var (nextPruning, pauses) = (ContinuousClock.now, BackOff(from: .seconds(1), upTo: .seconds(4)))
         while !Task.isCancelled {
@@ -30,7 +31,7 @@ struct FederationMaintenance: BlogService {
             {
                 nextPruning = .now + .seconds(600)
             }
-            // Nothing announces these chores. To look for them costs no message to another server.
+            // No event announces this maintenance. Checking for it costs no message to another server.
             let isBusy = setting.state == .on || index.read { !$0.federation.followers.isEmpty }
             await Task.pause(for: .seconds(isBusy ? 1 : 10))
         }
@@ -104,7 +105,7 @@ struct FederationMaintenance: BlogService {
     /// The follows that one transaction ends.
     private static let followsAtOnce = 100
 
-    /// Ends the follows from other servers, and tells these servers.
+    /// Ends the follows by remote actors, and sends each of them a `Reject`.
     private func dismissFollowers() async throws {
         let follows = index.read { state in
             state.federation.followers.lazy.flatMap { name, followers in
@@ -136,13 +137,14 @@ struct FederationMaintenance: BlogService {
         for person in people { try await federation.forget(person.id) }
     }
 
-    /// Gives people a lease whom no follow links to anybody here any more. Without one, they would stay for ever.
+    /// Gives a lease to remote actors whom no follow links to a local user any more. Without one, they would stay for
+    /// ever.
     private func renewPeople() async throws {
         guard index.read(\.federation.hasMaintenance) else { return }
         var maintenance: (unlinked: [FederationIndex.Known], lost: [RemotePerson]) = ([], [])
         index.change { maintenance = $0.federation.takeMaintenance() }
-        // All servers have the same chores at the same time, so all of them fail if there is no leader then. What is left must be done later: otherwise,
-        // some people would stay for ever, and others would get no more posts.
+        // All servers have the same maintenance at the same time, so all of them fail if there is no leader then. The
+        // rest must be done later: otherwise, some actors would stay for ever, and others would get no more posts.
         defer {
             if !maintenance.unlinked.isEmpty || !maintenance.lost.isEmpty {
                 index.change { $0.federation.putBack(maintenance) }
@@ -167,7 +169,7 @@ struct FederationMaintenance: BlogService {
 
     // MARK: - Limits
 
-    /// Deletes the oldest data from elsewhere where there is too much of it. Writes nothing otherwise.
+    /// Prunes the oldest remote data that exceeds a limit. Writes nothing otherwise.
     /// - now: milliseconds since 1970.
     func prune(at now: UInt64) async throws {
         for id in index.read(\.peopleToForget) { _ = try await server.take(TupleID(id), from: FederationSpaces.people) }
@@ -180,7 +182,7 @@ struct FederationMaintenance: BlogService {
             guard taken > 0 else { break }
             excess -= taken
         }
-        // Users can write acts that never expire. Nobody sends them after a week.
+        // Users can write outbox entries that never expire. None is delivered after a week.
         let old = Page(limit: 1, before: clock.firstID(at: now - min(now, 2 * FederationLimits.outboxMilliseconds)))
         guard
             try await !server.readAll(
@@ -193,7 +195,8 @@ struct FederationMaintenance: BlogService {
 }
 
 extension BlogIndex.State {
-    /// The tuples of people beyond the limit. Those who are linked to people here stay, and authors of posts that are here come last.
+    /// The tuples of remote actors beyond the limit. Actors who are linked to local users stay, and authors of stored
+    /// posts are dropped last.
     fileprivate var peopleToForget: [UInt64] {
         let excess = federation.people.count - FederationLimits.people
         guard excess > 0 else { return [] }

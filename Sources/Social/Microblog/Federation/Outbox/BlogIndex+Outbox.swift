@@ -1,38 +1,38 @@
 import Federation
 import TupleSpace
 
-/// Which posts other servers may know, and which acts they learn of.
+/// Decides which posts other instances may know, and which activities they receive.
 extension BlogIndex.State {
-    /// Whether an account here has exactly this name.
+    /// Whether a local account has exactly this name.
     func isLocal(_ name: AccountName) -> Bool { accounts[name.key]?.name == name }
 
-    /// Whether this account is also active. Other servers get no documents of suspended people.
+    /// Whether this account is also active. Other instances get no documents of suspended people.
     func isActiveLocal(_ name: AccountName) -> Bool { isLocal(name) && accounts[name.key]?.standing == .active }
 
-    /// Whether the person counts as one of this site. Without posts from other servers, all people do.
+    /// Whether the person counts as local. If there are no remote posts, everybody does.
     func isLocalUser(_ person: BlogIndex.Person) -> Bool { federation.posts.isEmpty || !person.name.isRemote }
 
-    /// Whether the post is by an account here, and everybody may read it. Other servers can fetch only such posts.
+    /// Whether the post is by a local account, and everybody may read it. Other instances can fetch only such posts.
     func isPublic(_ post: UInt64) -> Bool {
         guard federation.posts[post] == nil, let author = author(ofPost: post) else { return false }
         return isLocal(author) && isForAll(post)
     }
 
-    /// Whether a post by somebody here is sent to other servers. Posts that are not public are sent only to their readers there.
+    /// Whether a local post is delivered to other instances. Posts that are not public go only to their remote readers.
     func isSent(_ post: UInt64) -> Bool {
         guard federation.posts[post] == nil, let author = author(ofPost: post), isLocal(author) else { return false }
         guard let limited = limited[post] else { return isForAll(post) }
         guard !limited.isBackfilled, !isPrivate(topic: limited.topic) else { return false }
         switch limited.visibility {
         case .public, .unlisted: return true
-        // Nothing may leave any more once everybody can become a follower.
+        // Followers-only posts are no longer delivered once anybody can become a follower without approval.
         case .private: return sharedPosts.contains(post) && requests.approves(author)
         case .direct: return limited.audience.contains(where: \.isRemote)
         }
     }
 
-    /// Whether other servers may have a post by somebody here, so that they must learn of its deletion. Its topic may have become private since, and
-    /// its author may no longer approve followers.
+    /// Whether other instances may have a local post, so that they must learn of its deletion. Its topic may have
+    /// become private since, and its author may no longer approve followers.
     func mayBeFederated(_ post: UInt64) -> Bool {
         guard federation.posts[post] == nil, let place = posts[post], isLocal(people[Int(place.author)].name) else {
             return false
@@ -112,7 +112,7 @@ extension BlogIndex.State {
         return [entry.step(object: step.id)] + more
     }
 
-    /// Whether other servers learn of a new post.
+    /// Whether other instances learn of a new post.
     private func mayLeave(_ post: Post?) -> Bool {
         guard let post, !post.isBackfilled, isLocal(post.user) else { return false }
         switch post.visibility {
@@ -123,12 +123,12 @@ extension BlogIndex.State {
         return topicRights.isEmpty || !isPrivate(topic: TopicTable.key(post.topic))
     }
 
-    /// The action that tells of a fact; nil if nobody elsewhere needs to know.
+    /// The outbox action for a fact; nil if no other instance needs to know.
     private func action(of fact: Fact, isUndone: Bool) -> OutboxEntry.Action? {
         switch fact {
         case .favourite(_, _, let author): return author.isRemote ? isUndone ? .undoLike : .like : nil
         case .boost(_, let post, _):
-            // If the post is gone, others still have to learn that the boost is.
+            // If the post is gone, other instances still have to learn that the boost is undone.
             guard posts[post] == nil ? isUndone : isForAll(post) else { return nil }
             return isUndone ? .undoBoost : .boost
         case .block(_, let other): return other.isRemote ? isUndone ? .undoBlock : .block : nil
@@ -149,7 +149,7 @@ extension BlogIndex.State {
 }
 
 extension BlogDatabase {
-    /// The steps that write a transaction's outbox entries. There are none unless federation is on.
+    /// The steps that write the outbox entries for a transaction. There are none unless federation is on.
     func outboxSteps(for transaction: BlogTransaction) async throws(Failure) -> [Transaction.Step] {
         guard let action = transaction.action, action != .nothing, try await isFederated() else { return [] }
         let isByServer = transaction.credential == .user(BlogSpaces.server)
@@ -158,7 +158,7 @@ extension BlogDatabase {
 
     private func isFederated() async throws(Failure) -> Bool {
         if index.isComplete { return index.read(\.federation.isOn) }
-        // An incomplete index may not know the setting, and nobody elsewhere would learn of the act.
+        // An incomplete index may not know the setting, and no other instance would learn of the action.
         return try await federationSetting(.linearizable)?.setting.state == .on
     }
 
@@ -171,7 +171,8 @@ extension BlogDatabase {
         return found.tuple.flatMap { stored in FederationSetting(stored.tuple.fields).map { (stored.id, $0) } }
     }
 
-    /// Tells other servers of an action that was finished after its transaction. They may have received the former state.
+    /// Federates an action again that was finished after its transaction. Other instances may have received the earlier
+    /// state.
     func federateAgain(_ action: LocalAction, as user: SignedInUser) async throws {
         let steps = try await outboxSteps(for: BlogTransaction(for: user, federating: action))
         if !steps.isEmpty { try await submit(BlogTransaction(steps)) }

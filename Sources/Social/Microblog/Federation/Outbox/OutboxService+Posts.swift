@@ -1,10 +1,10 @@
 import Federation
 import TupleSpace
 
-/// Posts, as other servers may know them.
+/// Local posts, as other instances may know them.
 extension OutboxService {
-    /// The id by which other servers know a post: its URL elsewhere, or the one that it has here. Nil if there is no such post, and for a post by
-    /// somebody here that other servers neither get nor can fetch.
+    /// The id by which other instances know a post: its remote URL, or its local one. Nil if there is no such post, and
+    /// for a local post that other instances neither receive nor can fetch.
     package func uri(of post: TupleID, at site: SiteAddress) async throws -> String? {
         let (tuple, isKnown) = index.read { state in
             let isRemote = state.federation.posts[post.rawValue] != nil
@@ -17,8 +17,8 @@ extension OutboxService {
         return try await database.remotePost(in: tuple)?.post.limited?.remote?.uri
     }
 
-    /// The page of a quoted post on another server. Visitors of this site do not see such posts here.
-    /// - Returns: nil if the post is from here, or not for everybody.
+    /// The page of a quoted remote post. Visitors of this site do not see such posts here.
+    /// - Returns: nil if the post is local, or not for everybody.
     package func remotePage(ofQuoted quote: Quote?) async throws -> String? {
         guard let quote else { return nil }
         let tuple = index.read { state -> UInt64? in
@@ -32,7 +32,7 @@ extension OutboxService {
         return try await database.remotePost(in: tuple)?.post.limited?.remote?.page
     }
 
-    /// A post of somebody here, if other servers may know of it. Private topics and posts without an account are left out.
+    /// A local post, if other instances may know of it. Private topics and posts without an account are left out.
     /// - isSent: whether the post will be sent to its recipients. Imported posts are not. If false, anybody may fetch it, so it must be for everybody.
     /// - Throws: `notReady` if this server's index does not have the post yet. Try again later: the post must not get lost.
     package func publicPost(_ id: TupleID, isSent: Bool) async throws -> Status? {
@@ -46,7 +46,7 @@ extension OutboxService {
             return author
         }
         guard let author else { return nil }
-        // Only its author surely sees a post that is not for everybody.
+        // A post that is not public is read as its author, the only reader who is sure to see it.
         let isClosed = isSent && index.read { $0.limited.visibility(of: id.rawValue)?.isClosed ?? false }
         guard let status = try await timelines.statuses([id], for: isClosed ? author : nil).first,
             case .post(let post) = status.content,

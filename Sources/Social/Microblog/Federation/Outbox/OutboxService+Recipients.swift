@@ -8,7 +8,7 @@ extension OutboxService: Recipients {
         index.read { !$0.recipients(of: entry, at: host, limit: 1).isEmpty }
     }
 
-    /// The people at one server to whose inboxes an act goes. If they share an inbox, this is only one of them.
+    /// The actors of one instance to whose inboxes an activity goes. If they share an inbox, this is only one of them.
     package func addressees(of entry: OutboxEntry, at host: String) -> [RemotePerson] {
         var inboxes: Set<String> = []
         return index.read { $0.recipients(of: entry, at: host) }.filter {
@@ -18,10 +18,10 @@ extension OutboxService: Recipients {
 }
 
 extension BlogIndex.State {
-    /// How an act finds its recipients, besides the names in it.
+    /// How an activity finds its recipients, besides the names in it.
     private struct Audience {
         var hasFollowers = false
-        /// Whether the act goes to every server that was known before.
+        /// Whether the activity goes to every instance that was known before it.
         var isEverybody = false
         var names: [AccountName] = []
     }
@@ -32,7 +32,7 @@ extension BlogIndex.State {
             let post = entry.object
             // The index may get the post later. The recipients are looked up again before anything is sent.
             guard let author = author(ofPost: post) else { return Audience(hasFollowers: true) }
-            // Programs may write acts about posts of others.
+            // Programs may write outbox entries about the posts of other users.
             guard author.text == entry.person else { return Audience() }
             if let limited = limited[post], limited.visibility.isClosed {
                 guard isSent(post) else { return Audience() }
@@ -52,8 +52,8 @@ extension BlogIndex.State {
         }
     }
 
-    /// The people to whom alone an act goes; nil if its audience decides. Users can write any names into their acts, so these count only where they
-    /// must: for the person who is blocked.
+    /// The only people who get an activity; nil if its audience decides. Users can write any names into their outbox
+    /// entries, so these count only where they must: for the person who is blocked.
     private func named(by entry: OutboxEntry) -> [AccountName]? {
         guard !entry.to.isEmpty, !entry.isForFollowers, entry.isByServer || [.block, .undoBlock].contains(entry.action)
         else {
@@ -67,7 +67,7 @@ extension BlogIndex.State {
         return isSent(entry.object) ? names.filter { isAddressed(by: entry.object, $0) } : []
     }
 
-    /// Whether a post that is not for everybody names this person elsewhere.
+    /// Whether a post that is not for everybody names this remote user.
     private func isAddressed(by post: UInt64, _ name: AccountName) -> Bool {
         guard let audience = limited[post]?.audience else { return false }
         return audience.contains(name)
@@ -78,7 +78,7 @@ extension BlogIndex.State {
             }
     }
 
-    /// The people elsewhere whom a post that is not for everybody names, in alphabetical order.
+    /// The remote users whom a post that is not for everybody names, in alphabetical order.
     func remoteUsers(whoHave post: UInt64) -> [AccountName] {
         let audience = (limited[post]?.audience ?? []).filter(\.isRemote)
         var people = Set(audience.compactMap { federation.account(named: $0)?.name })
@@ -90,10 +90,10 @@ extension BlogIndex.State {
         return people.sorted()
     }
 
-    /// Whether this person elsewhere may read a post, as far as this site decides that.
+    /// Whether this remote user may read a post, as far as this site decides that.
     func remoteUserMayRead(_ post: UInt64, _ name: AccountName) -> Bool {
         guard let author = author(ofPost: post) else { return false }
-        // The author's server may have sent the post to several others.
+        // The author's instance may have sent the post to several others.
         if federation.posts[post] != nil { return true }
         guard !blocks(author, name) else { return false }
         if isPublic(post) { return true }
@@ -102,7 +102,7 @@ extension BlogIndex.State {
             || limited.visibility(of: post) == .private && followers[author]?[name] != nil
     }
 
-    /// The people elsewhere who followed the author of an act before it. Those who wait for an answer do not count.
+    /// Whether a remote actor followed the activity's author before the activity. Pending follow requests do not count.
     private func isFollower(_ name: AccountName, before entry: OutboxEntry) -> Bool {
         beginning(ofFollowOf: AccountName(entry.person), by: name).map { $0 < entry.id } ?? false
     }
@@ -130,14 +130,14 @@ extension BlogIndex.State {
         return hosts(audience.names).union(hosts(followers))
     }
 
-    /// The people at one server who receive an act.
+    /// The actors of one instance who receive an activity.
     func recipients(of entry: OutboxEntry, at host: String, limit: Int = .max) -> [RemotePerson] {
         guard let people = federation.hosts[host], !people.isEmpty else { return [] }
         let (named, audience, isReached) = (named(by: entry), audience(of: entry), isReached(by: entry))
         let names = Set((named ?? audience.names).compactMap { federation.account(named: $0)?.name })
         let hasFollowers = named == nil && audience.hasFollowers
         guard hasFollowers || named == nil && audience.isEverybody else {
-            // A large server has thousands of people, and this is asked for each act that may wait for it.
+            // A large instance has thousands of actors, and this is asked for each activity that may wait for it.
             let known = names.lazy.filter { people[$0] != nil }.compactMap { federation.account(of: $0)?.remote }
             return Array(known.filter(isReached).prefix(limit))
         }
@@ -153,10 +153,10 @@ extension BlogIndex.State {
             .filter(isReached).prefix(limit))
     }
 
-    /// Returns a test whether anything may pass between the person who acts and somebody elsewhere.
+    /// Returns a test whether anything may pass between the activity's author and a remote actor.
     private func isReached(by entry: OutboxEntry) -> (RemotePerson) -> Bool {
         let person = AccountName(entry.person)
-        // The other server must learn of the block itself.
+        // The other instance must learn of the block itself.
         let isDespiteBlock =
             [.block, .undoBlock, .undoFollow, .reject, .deleteAccount].contains(entry.action)
             || entry.action == .delete && !entry.isForFollowers

@@ -1,13 +1,13 @@
 import Federation
 import TupleSpace
 
-/// How threads go on at other servers.
+/// Threads that continue on other instances.
 extension OutboxService {
-    /// The answers that are looked at to find the public ones.
+    /// The replies that are looked at to find the public ones.
     private static let examinedAnswers = 1_000
 
-    /// The ids of the public answers to a post of somebody here, the oldest first.
-    /// - Returns: nil if other servers may not know the post.
+    /// The ids of the public replies to a local post, the oldest first.
+    /// - Returns: nil if other instances may not know the post.
     package func answers(to post: TupleID, upTo limit: Int, at site: SiteAddress) async throws -> [String]? {
         let answers = index.read { state -> [TupleID]? in
             guard state.isPublic(post.rawValue) else { return nil }
@@ -26,7 +26,7 @@ extension OutboxService {
         return ids
     }
 
-    /// The id of the post that a post from elsewhere answers, if that is not here.
+    /// The id of a remote post's parent, if the parent is not stored.
     package func missingParent(of post: TupleID) async throws -> String? {
         let tuple = index.read { $0.federation.posts[post.rawValue] == nil ? nil : $0.limited[post.rawValue]?.tuple }
         guard let tuple, let parent = try await database.remotePost(in: tuple)?.post.limited?.remote?.answers,

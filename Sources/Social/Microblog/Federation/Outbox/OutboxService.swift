@@ -1,16 +1,17 @@
 import Federation
 import TupleSpace
 
-/// News for a `DeliveryScheduler`.
+/// A change that a `DeliveryScheduler` must learn of.
 package enum OutgoingNews: Sendable {
     case written(OutboxEntry)
-    /// The act's lease has ended, or its tuple was taken.
+    /// The activity's lease has ended, or its tuple was taken.
     case removed(UInt64)
-    /// A silent server has sent something to one of our servers.
+    /// An unreachable instance has sent something to one of our servers.
     case heard(String)
 }
 
-/// What remote instances get from this site: outbox entries, their recipients and posts, and the records of their delivery.
+/// Provides the data that remote instances get from this site: outbox entries, their recipients and posts, and the
+/// records of their delivery.
 package struct OutboxService: BlogService {
     let database: BlogDatabase
     let federation: FederationService
@@ -19,11 +20,11 @@ package struct OutboxService: BlogService {
     /// The work of sending for the whole cluster. Its lease is `FederationLimits.senderMilliseconds`.
     package var claimToSend: Claim { Claim([.string("sender")], in: FederationSpaces.hosts, of: database) }
 
-    /// The news that a courier may leave unread. A person who posts a lot writes some hundred acts an hour.
+    /// The changes that a scheduler may leave unread. A user who posts a lot writes a few hundred activities an hour.
     private static let unreadNews = 10_000
 
-    /// Everything from which a `DeliveryScheduler` begins, and everything that happens after that. The news end if this server is too busy to read them. Then
-    /// begin again with a new courier.
+    /// The state from which a `DeliveryScheduler` begins, and a stream of all later changes. The stream ends if this
+    /// server is too busy to read it. Then begin again with a new scheduler.
     package func outgoing() async throws -> (
         entries: [OutboxEntry], hosts: [HostRecord], late: [LateRecord], news: AsyncStream<OutgoingNews>
     ) {
@@ -60,16 +61,16 @@ package struct OutboxService: BlogService {
         return (stored.compactMap { OutboxEntry($0) }, hosts, late, news)
     }
 
-    /// - newest: the last act that the courier knows already.
+    /// - newest: the last activity that the scheduler knows already.
     private func forward(
         entriesAfter newest: TupleID, from start: Position, _ news: AsyncStream<OutgoingNews>.Continuation
     ) async throws {
         let events = try await server.events(
             matching: OutboxEntry.template, in: FederationSpaces.out, after: start)
         for try await batch in events where !batch.events.isEmpty {
-            // The courier asks at once who must receive the act.
+            // The scheduler asks at once who must receive the activity.
             await index.wait(for: batch.position)
-            // The news end here, and the next courier begins with these acts.
+            // The stream ends here, and the next scheduler begins with these activities.
             guard index.isCurrent, index.hasReached(batch.position) else { return }
             for event in batch.events {
                 guard event.kind.makesVisible else {
@@ -104,8 +105,8 @@ package struct OutboxService: BlogService {
 
     // MARK: - Whether there is work
 
-    /// Whether a server must take `claimToSend`: an act is newer than the `SettledRecord`, a try is due, or a silent server was heard. It reads only
-    /// this server's data.
+    /// Whether a server must take `claimToSend`: an activity is newer than the `SettledRecord`, a retry is due, or an
+    /// unreachable instance has sent something. It reads only this server's data.
     /// - now: milliseconds since 1970.
     package func hasWork(at now: UInt64) async throws -> Bool {
         // An index that is being built does not know all recipients.
@@ -115,7 +116,7 @@ package struct OutboxService: BlogService {
         let heard = try await server.read(
             HeardRecord.template, from: FederationSpaces.hosts, timeout: .none, consistency: .local)
         if heard.tuple != nil { return true }
-        // Users can write anything here. The courier never settles what is no act.
+        // Users can write anything here. The scheduler never settles a tuple that is not an outbox entry.
         var page = Page(limit: 100, after: settled.map { TupleID($0.entry) })
         while true {
             let (tuples, next, _) = try await server.readAll(
@@ -129,7 +130,8 @@ package struct OutboxService: BlogService {
     /// The longest time for which a server waits without looking. The clock of the cluster may be corrected meanwhile.
     private static let longestWait: UInt64 = 60_000
 
-    /// Returns when there may be work: an act was written anywhere in the cluster, or a time has come. All servers wait here, which costs no write.
+    /// Returns when there may be work: an outbox entry was written anywhere in the cluster, or a time has come. All
+    /// servers wait here, which costs no write.
     package func waitForWork() async {
         while !Task.isCancelled {
             do {
@@ -180,7 +182,7 @@ package struct OutboxService: BlogService {
         return found.tuple.flatMap { SettledRecord($0.tuple.fields) }
     }
 
-    /// Notes that another server has sent us something. This writes only if the server was silent.
+    /// Notes that another instance has sent us something. This writes only if the instance was unreachable.
     package func hear(from host: String) async {
         await log.attempt(to: "record that an instance is reachable again") {
             let found = try await server.read(
@@ -198,16 +200,16 @@ package struct OutboxService: BlogService {
         }
     }
 
-    /// Writes the courier's records, and extends the claim in the same transaction.
+    /// Writes the scheduler's records, and extends the claim in the same transaction.
     /// - Returns: false if the claim had expired. Another server may be sending then, so stop at once.
     package func record(_ steps: [Transaction.Step], under claim: Claim) async throws -> Bool {
         try await claim.renew(for: .milliseconds(FederationLimits.senderMilliseconds), steps)
     }
 
-    // MARK: - People whom nobody here knows
+    // MARK: - Unknown actors
 
-    /// The full names in a post whose people this server does not know yet. There are none for a post that stays here: users can write acts about any
-    /// post, and other servers must not learn whom it mentions.
+    /// The full names in a post whose actors this server does not know yet. There are none for a post that is not
+    /// federated: users can write outbox entries about any post, and other instances must not learn whom it mentions.
     package func unknownPeople(in post: TupleID) -> [AccountName] {
         index.read { state in
             guard state.isSent(post.rawValue) else { return [] }

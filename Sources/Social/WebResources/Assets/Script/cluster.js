@@ -5,14 +5,14 @@ import { delay } from "./patience.js";
 import { askPage } from "./renew.js";
 import { tellTimes } from "./times.js";
 
-// What happens in a space of the tuplespace, the newest first.
+// Shows the events of a space in the tuplespace, the newest first.
 const events = document.querySelector("[data-events]");
 if (events) {
   events.hidden = false;
   const list = events.querySelector("ol");
   const url = new URL(events.dataset.events, location);
   listen(() => url, ["beat", "write", "take", "return", "expire", "replace"], (event) => {
-    // A page that is seen again goes on where it was.
+    // A page that becomes visible again resumes after its last event.
     url.searchParams.set("from", event.lastEventId);
     if (!event.data) return;
     const { kind, id, caller, tuple } = JSON.parse(event.data);
@@ -23,7 +23,7 @@ if (events) {
   });
 }
 
-// The cluster page renews itself in place, but not under the reader's fingers.
+// The cluster page refreshes itself in place, except while the reader has focused or selected something in it.
 const servers = document.querySelector("[data-refresh]");
 let refusals = 0;
 const refresh = async () => {

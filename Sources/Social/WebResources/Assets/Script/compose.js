@@ -2,7 +2,7 @@ import { all, memory, say, tabMemory } from "./texts.js";
 import { gist, keep, keepPictures, keptPictures, keptTexts, place } from "./drafts.js";
 import { preparePictures } from "./pictures.js";
 
-// Characters as people count them, and as the server does: 23 of an address at the most, and of `@name@host` those of `@name`.
+// Counts characters as the server does: a URL counts as 23 at most, and `@name@host` as `@name`.
 const foreign = /(^|[^\p{L}\p{N}/&])(@[\w.-]*\w)@[\p{L}\p{N}-]+(\.[\p{L}\p{N}-]+)+(:\d+)?/gu;
 const link = /(^|[^a-z0-9/])(https?:\/\/[^\s<>"`\u201c-\u201f\u2026\u3001-\u3011\uff01-\uff0f\uff1a-\uff1f]+)/giu;
 const sentenceBehind = /^([!-~]*[a-z0-9])[\p{sc=Han}\p{sc=Hira}\p{sc=Kana}\p{sc=Hang}\p{sc=Thai}\p{sc=Laoo}\p{sc=Khmr}\p{sc=Mymr}].*$/iu;
@@ -49,42 +49,41 @@ export const prepare = async (form) => {
   box.addEventListener("input", () => {
     showLimit(box);
     grow(box);
-    // It stays open, or what somebody is about to press would move.
+    // The form stays open. Otherwise a button could move just as the user presses it.
     if (box.value) form.classList.add("open");
   });
   form.addEventListener("input", () => keep(form));
   form.addEventListener("change", () => keepPictures(form));
   form.addEventListener("focusin", () => form.classList.add("open"));
   form.addEventListener("keydown", (event) => {
-    // As somebody would who presses it, which does nothing while pictures are made smaller.
+    // Click the button instead of submitting the form, because it is disabled while pictures are made smaller.
     if (event.key === "Enter" && (event.ctrlKey || event.metaKey)) form.querySelector("button[type=submit]").click();
   });
-  // An answer may begin with the names of those who are to read it.
+  // The form of a reply may begin with the names of its recipients, and still counts as new.
   const isNew = /^(@\w+ )*$/.test(box.value) && !form.elements.media;
   fill(form, isNew ? keptTexts(place(form)) : []);
   if (!isNew) return;
   await fill(form, await keptPictures(place(form)));
-  // The page was loaded anew before it could send this. It goes on if nothing is missing.
+  // The page was reloaded before it could send the post. Send it now if the draft is complete.
   if (tabMemory.get("sending") === gist(form)) form.requestSubmit();
 };
 for (const form of all(".post-form")) prepare(form);
 
-// Where there are no accounts, the name last used here.
+// On a site without accounts, fill in the name that was last used in this browser.
 const user = document.getElementById("user");
 if (user) {
   user.value ||= memory.get("user") || "";
   user.form.addEventListener("submit", () => memory.set("user", user.value));
 }
 
-// A link to the form leads into its text.
-// isNew: not if it is there to answer a post.
+// Focuses the text of the post form, and returns whether it did. With `isNew`, a form for a reply is left alone.
 export const write = (isNew = false) => {
   const form = document.querySelector(".post-form");
   if (!form || isNew && form.elements.answers) return false;
   form.elements.message.focus();
   return true;
 };
-// The browser itself leads to the form's beginning, some time before this.
+// Wait until the page has loaded, because the browser first scrolls to the form's beginning by itself.
 if (location.hash === "#compose") addEventListener("load", () => write());
 document.addEventListener("click", (event) => {
   const reply = event.target.closest('a[href$="#compose"]');

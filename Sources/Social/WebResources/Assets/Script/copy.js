@@ -1,9 +1,9 @@
-// Links for others are copied by a button.
+// Buttons that copy a link.
 import { all, make, say } from "./texts.js";
 
 const copy = async (box, button) => {
   box.select();
-  // Pages without TLS may copy only in the old way.
+  // Pages without TLS have no Clipboard API, and must use `execCommand`.
   try {
     await navigator.clipboard.writeText(box.value);
   } catch {
@@ -18,7 +18,7 @@ for (const button of all("[data-copy]")) {
   button.addEventListener("click", () => copy(document.getElementById(button.dataset.copy), button));
 }
 
-// That of a post is in its menu.
+// The button that copies a post's link is in the post's menu.
 document.addEventListener("click", async (event) => {
   const button = event.target.closest('[formaction$="/link"]');
   if (!button) return;

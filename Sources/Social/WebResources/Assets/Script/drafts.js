@@ -1,18 +1,19 @@
 import { memory, tabMemory } from "./texts.js";
 
-// Drafts: what somebody writes stays in this browser until it is posted. There is one for each post that is answered or quoted, one for messages, and
-// one for the rest. What not everybody may read stays only as long as the tab is open.
+// Keeps drafts in this browser until they are posted. There is one for each post that is replied to or quoted, one for
+// messages, and one for the rest. Drafts of private and direct posts stay only as long as the tab is open.
 const account = document.querySelector(".you ul a");
 const drafts = `draft ${account ? account.pathname : ""} `;
 export const place = ({ elements: { answers, quote, to } }) => drafts + (answers?.value || (quote ? `quote-${quote.value}` : to ? "to" : ""));
 const isClosed = (form) => /private|direct/.test(form.elements.visibility?.value);
-// What another program handed over leaves the draft alone that was there before.
+// A text that another app has shared must not replace the existing draft.
 const isShared = /[?&](text|title|url)=[^&]/.test(location.search);
 
-// What is in a form, by the names of its fields. With the key, what was sent before a browser broke down is not posted twice.
+// The filled fields of a form. They include the form's key, so a post that was sent before the browser crashed is not
+// posted twice.
 const filled = (data) => [...data].filter(([name, value]) => (value.size ?? value) && !/token|back|answers|media/.test(name));
 export const written = (form) => filled(new FormData(form));
-// A page that was loaded anew knows by this whether it has all that was being sent.
+// A summary by which a reloaded page checks that it has the whole draft that was being sent.
 export const gist = (form) => place(form) + written(form).length;
 export const isPicture = ([name]) => /picture|description/.test(name);
 
@@ -27,7 +28,7 @@ export const keep = (form) => {
   keepTexts(form, isBegun && JSON.stringify(fields.filter((field) => !isPicture(field))));
 };
 
-// Pictures are too large for that. Only pages with TLS have a place for them.
+// Pictures are too large for web storage, so they go into the Cache API, which only pages with TLS have.
 const album = async (name, act) => {
   try {
     return await act(await caches.open("drafts"), `/${name}`);
@@ -35,16 +36,16 @@ const album = async (name, act) => {
     return [];
   }
 };
-// isGone: they are posted.
+// Stores the draft's pictures, or deletes them if `isGone` says that they are posted.
 export const keepPictures = (form, isGone) => isShared || album(place(form), (cache, url) => {
   if (isGone || isClosed(form)) return cache.delete(url);
   const data = new FormData(form);
-  // The form's secret ends with the page.
+  // Do not store the form's token, which must not outlive the page.
   data.delete("token");
   return cache.put(url, new Response(data));
 });
 
-// Wait for it before the page is left, or the pictures would come back in the next form.
+// Deletes the draft. Wait for the result before leaving the page, or the pictures would come back in the next form.
 export const forget = (form) => {
   keepTexts(form, null);
   return keepPictures(form, true);
@@ -53,7 +54,7 @@ export const forget = (form) => {
 export const keptTexts = (name) => JSON.parse(tabMemory.get(name) || memory.get(name) || "[]");
 export const keptPictures = (name) => album(name, async (cache, url) => filled(await (await cache.match(url)).formData()).filter(isPicture));
 
-// On a browser that others use, too, nothing is left of whoever signs out.
+// Signing out deletes the user's drafts, because others may use the same browser.
 document.addEventListener("submit", ({ target }) => {
   if (target.getAttribute("action") !== "/logout") return;
   for (const storage of [memory, tabMemory]) {

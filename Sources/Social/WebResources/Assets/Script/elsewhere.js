@@ -2,9 +2,10 @@ import { all, tabMemory } from "./texts.js";
 import { keptPictures, keptTexts, place, written } from "./drafts.js";
 import { fill, write } from "./compose.js";
 
-// Links to other servers open a page beside this one: see layout.mustache. To the browser, that is another site, so it asks this one for the draft.
-// In an address, the text would end up in histories and logs.
-// Any site can open our pages and send messages to them. Drafts go only to the servers that the page itself lists, and come only from them.
+// Links to the cluster's other servers open a page beside this one: see layout.mustache. To the browser, that is
+// another site, so it asks this one for the draft. In an address, the text would end up in histories and logs. Any site
+// can open our pages and send messages to them. Drafts go only to the servers that the page itself lists, and come only
+// from them.
 const ownServers = all(".servers a").map(({ origin }) => origin);
 const { opener } = window;
 const empty = document.querySelector(".post-form");
@@ -21,11 +22,11 @@ addEventListener("message", async ({ data, origin, source }) => {
     const { message } = form.elements;
     const own = message.value;
     await fill(form, data);
-    // What was written at this server before stays below.
+    // A draft that was written at this server before stays below the new text.
     if (!message.value.startsWith(own)) fill(form, [["message", `${message.value}\n\n${own}`]]);
     write();
   } else {
-    // Do not also post here what is posted there. The key tells servers only for an hour that it is the same post.
+    // Stop sending the post here, because the other server's page sends it. Servers remember its key only for an hour.
     tabMemory.set("sending", null);
     if (form) form.ariaBusy = null;
     // `data` is the draft's full name, which begins with its author. So nobody gets the draft of somebody else who uses this browser.

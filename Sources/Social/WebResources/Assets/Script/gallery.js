@@ -1,6 +1,6 @@
 import { all, dir, make, say } from "./texts.js";
 
-// A post's pictures, one at a time, above the page.
+// Shows a post's pictures one at a time, in a dialog above the page.
 const show = (links, first) => {
   let place = first;
   const picture = make("img", {});
@@ -23,7 +23,7 @@ const show = (links, first) => {
   dialog.addEventListener("keydown", ({ key }) => {
     if (key.startsWith("Arrow") && !/Up|Down/.test(key)) turn(key === forwards ? 1 : -1);
   });
-  // With one finger; two make it larger.
+  // Swiping with one finger turns to the next picture. Two fingers zoom.
   let start = null;
   dialog.addEventListener("touchstart", ({ touches }) => { start = touches.length === 1 ? touches[0].clientX : null; }, { passive: true });
   dialog.addEventListener("touchend", (event) => {

@@ -2,10 +2,10 @@ import { all, make, memory, say } from "./texts.js";
 import { write } from "./compose.js";
 import { goTo } from "./renew.js";
 
-// The post that somebody is at; on its own page, that one.
+// The focused post, or else the post that the page is about.
 const current = () => document.activeElement.closest("article.post") || document.querySelector("article.post.main");
 const step = (way) => {
-  // Nobody can go to a post in a folded part of a thread.
+  // Skip posts in a folded part of a thread.
   const posts = all("article.post").filter((post) => !post.parentElement.closest("details:not([open])"));
   const place = posts.indexOf(current());
   goTo(posts[place < 0 ? 0 : Math.min(posts.length - 1, Math.max(0, place + way))]);
@@ -54,7 +54,7 @@ document.addEventListener("keydown", (event) => {
   act();
 });
 
-// Who has no keyboard need not hear of it.
+// Offer the list of shortcuts only on devices that probably have a keyboard.
 if (matchMedia("(hover: hover)").matches) {
   const button = make("button", { type: "button", className: "link" }, say("Keyboard shortcuts"));
   button.addEventListener("click", explain);

@@ -3,8 +3,9 @@ import { delay } from "./patience.js";
 import { look, note } from "./lost.js";
 import { goTo, load, renew } from "./renew.js";
 
-// Hears what a server tells. A browser opens six connections to one server, so only a page that somebody sees holds one.
-// `address` is asked each time; nothing is heard where there is none. Returns what begins anew.
+// Listens to a server's events. A browser opens six connections to one server, so only a visible page holds one.
+// `address` is called for each connection, and no connection is made if it returns nothing. Returns a function that
+// reconnects.
 export const listen = (address, kinds, hear) => {
   let source = null;
   let timer = 0;
@@ -18,13 +19,14 @@ export const listen = (address, kinds, hear) => {
     close();
     open();
   };
-  // The look also gets rid of connections to a dead machine.
+  // `look` also closes connections to a dead machine.
   const retry = (time) => {
     close();
     failures += 1;
     timer = setTimeout(() => look().then(open), time);
   };
-  // Servers send an event every 3 seconds. After a longer silence, their machine may be off. They may also be busy, so the page gets more patient.
+  // Servers send an event every 3 seconds. After a longer pause, their machine may be off. They may also be busy, so
+  // the timeout grows with each failure.
   const wait = () => {
     clearTimeout(timer);
     timer = setTimeout(retry, 4000 + delay(Math.min(2 * failures, 5)), 0);
@@ -70,25 +72,27 @@ const open = async (address) => {
   return added;
 };
 
-// Of the notifications, so many were there when their page was renewed last: if they stay unread, it is not renewed for them again.
+// The number of notifications when their page was last refreshed. If they stay unread, it is not refreshed for them
+// again.
 let shown = 0;
-// The list of messages that was renewed last.
+// The address of the list of messages that was refreshed last.
 let renewed = "";
 
-// A button says how much is new, and no post moves by itself.
+// A button shows the number of new posts, so that no post moves by itself.
 const hear = ({ data }) => {
   const { posts, notifications, reports, messages = 0 } = JSON.parse(data);
   const link = document.querySelector(".fresh a");
   const { activeElement } = document;
   const isIdle = !document.hidden && !activeElement.closest(".timeline");
-  // What somebody is just sending is no news to them.
+  // Do not announce the post that the user is sending as new.
   if (link && !document.querySelector(".post-form[aria-busy]")) {
     const talks = link.closest(".talks");
     let text = link.closest(".thread") ? say("{1} new replies", posts) : say("{1} new posts", posts);
     if (talks) text = say("{1} new messages", posts);
     if (posts && link.textContent !== text) link.textContent = text;
     link.hidden = !posts;
-    // Messages are shown at once, unless somebody writes. Who waits for an answer is at a message, or in the empty field.
+    // Messages are shown at once, unless the user is typing. A user who waits for a reply has focused a message, or the
+    // empty field.
     const isField = activeElement.id === "message";
     const isWaiting = !document.hidden && (isField ? !activeElement.value : activeElement.matches("article"));
     if (posts && talks && (isIdle || isWaiting) && renewed !== address()) {
@@ -101,7 +105,8 @@ const hear = ({ data }) => {
   count(mail, messages);
   if (reports !== undefined) for (const place of all('.you summary, .you a[href="/moderation"]')) count(place, reports);
   document.title = notifications ? `(${short(notifications)}) ${title}` : title;
-  // Their own page shows them at once, unless somebody is further down, or about to press something there.
+  // The page of notifications shows new ones at once, unless the user has scrolled down or focused something in the
+  // list.
   shown = Math.min(shown, notifications);
   if (notifications > shown && isIdle && scrollY < 100 && location.pathname === "/notifications" && !location.search) {
     shown = notifications;
@@ -115,7 +120,7 @@ const address = () => {
 };
 export const follow = listen(address, ["message"], hear);
 
-// A page in the background looks now and then, for its title.
+// A page in the background polls once a minute, to update its title.
 if (bell) {
   setInterval(() => {
     if (!document.hidden) return;
@@ -124,7 +129,7 @@ if (bell) {
       source.close();
       if (document.hidden) hear(event);
     });
-    // The server may not answer.
+    // The server may not respond.
     setTimeout(() => source.close(), 20000);
   }, 60000);
 }

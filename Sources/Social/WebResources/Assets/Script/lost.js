@@ -2,12 +2,12 @@ import { all } from "./texts.js";
 import { delay, pause, probe } from "./patience.js";
 
 const lost = document.getElementById("lost");
-// The page that a browser shows when no server answers.
+// The page that a browser shows when no server responds.
 const offline = document.getElementById("offline");
 let nextLook = 0;
 let misses = 0;
 
-// Notes whether a server has answered, and plans the next look.
+// Notes whether a server has responded, and schedules the next check.
 export const note = (isThere) => {
   if (lost && !offline) lost.hidden = isThere;
   misses = isThere ? 0 : misses + 1;
@@ -15,7 +15,7 @@ export const note = (isThere) => {
   nextLook = setTimeout(look, isThere && !offline ? 20000 : delay(Math.min(misses, 2) + 1));
 };
 
-// Whether a server answers under this name; if not, the page says where to go on.
+// Checks whether a server responds under this name. If none does, the page links to the other servers.
 export const look = async () => {
   const { hidden } = document;
   const isThere = hidden || await probe("/livez").then(({ ok }) => ok, () => false);

@@ -2,12 +2,13 @@ import { all, make, parse, problem } from "./texts.js";
 import { look } from "./lost.js";
 import { askPage, goTo } from "./renew.js";
 
-// Buttons on posts and people are done in place, and so are votes. Forms that the server answers otherwise are sent as if there were no script.
+// Buttons on posts and people, and votes, update the page in place. The forms in this set got a response that does not
+// fit into the page, and are sent as if there were no script.
 const plain = new WeakSet();
-// Says what was done. Screen readers hear what changes in it.
+// The element that confirms an action. Screen readers announce its changes.
 const told = document.querySelector(".told");
 
-// Hides all posts by somebody who was muted or blocked. Their reader goes on at the next one.
+// Hides all posts by somebody who was muted or blocked, and moves the focus to the next post.
 const leave = (post) => {
   const by = (one) => one.querySelector(".face").href;
   const posts = all("article.post");
@@ -18,14 +19,14 @@ const leave = (post) => {
 document.addEventListener("submit", async (event) => {
   const { target: form, submitter: button } = event;
   const post = form.closest("article.post");
-  // Who blocks the author of the page's own post has to leave the page, and so has who deletes it.
+  // Deleting the page's own post, or blocking its author, leaves the page. So these forms are sent as usual.
   if (!button || plain.has(form) || !button.matches('[name=set]:not(.main [formaction$="/block"]), .post .poll button, .post:not(.main) [formaction$="/delete"]')) return;
   event.preventDefault();
   for (const old of all(".sending", post || told)) old.remove();
   const body = new URLSearchParams(new FormData(form));
   if (button.name) body.set(button.name, button.value);
   const address = button.getAttribute("formaction") || form.getAttribute("action");
-  // It is seen at once, as the answer may take its time.
+  // Toggle the button at once, because the response may take a while.
   const isSet = button.ariaPressed;
   if (isSet) button.ariaPressed = String(isSet !== "true");
   let renewed = null;
@@ -40,15 +41,16 @@ document.addEventListener("submit", async (event) => {
     renewed = page.getElementById(post ? post.id : address);
     const said = page.querySelector(".told > *");
     if (said && said !== renewed) told.replaceChildren(said);
-    // The button shows it, too.
+    // The button shows the new state, so only screen readers need the notice.
     if (said && isSet) said.className = "unseen";
-    // It is done, but the list has gone on without the post.
+    // The action succeeded, but the post is no longer on this page of the list.
     if (post && !renewed && new URL(reply.url).pathname === location.pathname) {
       if (address.startsWith("/users/")) return leave(post);
       const own = await askPage(post.querySelector(".when").href);
       renewed = parse(await own.text()).getElementById(post.id);
     }
-    // Somebody who is followed now is no longer among the people to follow. The button stays, so that it can be undone: their own page has it, too.
+    // A person who is now followed is no longer among the suggestions. Take the button from their own page, so that the
+    // follow can be undone.
     const person = !post && !renewed && said && button.closest("li")?.querySelector("a");
     if (person) {
       const own = await askPage(person.href);
@@ -66,7 +68,7 @@ document.addEventListener("submit", async (event) => {
     form.requestSubmit(button);
     return;
   }
-  // What was deleted leaves a line, which can bring it back.
+  // A deleted post leaves a line with an Undo button.
   if (renewed.matches(".notice")) {
     post.replaceWith(renewed);
     return renewed.focus();
@@ -75,7 +77,8 @@ document.addEventListener("submit", async (event) => {
     ? [".marks", ".poll", ".counts"].map((part) => [post, renewed].map((one) => one.querySelector(part)))
     : [[button, renewed].map((one) => one.closest(".person") || one)];
   for (const [old, now] of parts) if (old && now) old.replaceWith(document.adoptNode(now));
-  // Meanwhile somebody may have gone on, and write elsewhere: there each letter would be a key of ours.
+  // Restore the focus only if it was lost. The user may be typing in a field by now, and each letter would become a
+  // shortcut.
   for (const place of [document.getElementById(address), post, told.firstChild]) {
     if (place && document.activeElement === document.body) place.focus({ preventScroll: true });
   }

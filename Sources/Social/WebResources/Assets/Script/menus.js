@@ -1,6 +1,6 @@
 import { all } from "./texts.js";
 
-// A menu closes when another opens, by Escape, and when somebody goes on elsewhere.
+// A menu closes when another one opens, on Escape, and when the user clicks or focuses something outside it.
 const closeMenus = (but) => {
   for (const menu of all("details.menu[open]")) if (menu !== but) menu.open = false;
 };
@@ -14,7 +14,7 @@ document.addEventListener("keydown", (event) => {
   if (menu) menu.querySelector("summary").focus();
 });
 
-// A language is taken as soon as it is chosen. Whoever goes through them by keys presses the button.
+// A language applies as soon as it is chosen. Keyboard users get a button, so that they can step through the list.
 for (const select of all('form[action="/language"] select')) {
   const button = select.form.querySelector("button");
   button.hidden = true;
@@ -26,6 +26,6 @@ for (const select of all('form[action="/language"] select')) {
   });
 }
 
-// What went wrong is read first, or what was done, unless the address leads to what it was done to.
+// Focus the error or the confirmation, so that it is read first, unless the address points at an element.
 const outcome = document.querySelector("#problems, .told > *");
 if (outcome && !document.querySelector(":target")) outcome.focus();

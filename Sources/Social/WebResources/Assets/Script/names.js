@@ -1,10 +1,10 @@
 import { all, make, say } from "./texts.js";
 import { pause } from "./patience.js";
 
-// Names of people and topics for whoever begins to write one, below the text.
+// Suggests names of people and topics below the text while the user types one.
 const begun = /(?:^|[^\p{L}\p{N}_/&@#])([@#][\p{L}\p{N}_]+)$/u;
 const names = make("ul", { className: "names", id: "names", role: "listbox", ariaLabel: say("Suggestions") });
-// Whom a message is for is written without signs, too.
+// The recipients of a message may be typed without `@`.
 const begunName = /(@?[\p{L}\p{N}_]+)$/u;
 let writing = null;
 let begin = "";
@@ -34,14 +34,14 @@ document.addEventListener("input", async ({ target }) => {
   begin = text;
   if (!text) return hide();
   await pause(150);
-  // Somebody writes on meanwhile.
+  // The user has typed more in the meantime.
   if (begin !== text) return;
   const name = isName ? text.replace(/^@?/, "@") : text;
   const reply = await fetch(`/names?begin=${encodeURIComponent(name)}`).catch(() => null);
   const people = reply && reply.ok ? await reply.json() : [];
   if (begin !== text || document.activeElement !== target) return;
   hide();
-  // Whoever has written all of a name goes on with their sentence.
+  // A user who has typed a complete name needs no suggestions.
   if (people.length === 0 || people.some((one) => one.name.toLowerCase() === name.toLowerCase())) return;
   names.replaceChildren(...people.map(({ name, text: shown, face }, place) => {
     const option = make("li", { id: `name-${place}`, role: "option" });

@@ -14,7 +14,7 @@ const get = (address, time = 8000) => fetch(address, { cache: "no-store", signal
 let flushed = null;
 let nextFlush = 0;
 
-// Fetches an answer that costs a server next to nothing.
+// Fetches a response that costs a server next to nothing.
 export const probe = async (address) => {
   const first = get(address);
   if (await Promise.race([first, pause(700)])) return first;
@@ -27,9 +27,9 @@ export const probe = async (address) => {
   return Promise.any([first, get(address)]);
 };
 
-// Like `fetch`, for requests that do the same however often they arrive. It repeats a slow request once, and only if a server says that the request
-// has not arrived. So a slow page or a busy server gets no second request.
-// patience: the milliseconds after which it gives up, if any.
+// Like `fetch`, for idempotent requests. It repeats a slow request once, and only if a server says that the request has
+// not arrived. So a slow page or a busy server gets no second request. The last parameter is an optional timeout in
+// milliseconds.
 export const ask = async (address, options, patience) => {
   const id = Math.random().toString(36).slice(2);
   const headers = new Headers(options.headers);

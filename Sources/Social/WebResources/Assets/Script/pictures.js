@@ -1,6 +1,6 @@
 import { all, make, say } from "./texts.js";
 
-// A bitmap on a canvas that is at most so high and wide.
+// Draws a bitmap on a canvas whose longer side is at most `side`.
 const paint = (bitmap, side) => {
   const scale = Math.min(1, side / Math.max(bitmap.width, bitmap.height));
   const canvas = make("canvas", { width: Math.round(bitmap.width * scale), height: Math.round(bitmap.height * scale) });
@@ -29,7 +29,8 @@ const shrink = async (file, bitmap, input) => {
   return file;
 };
 
-// Gives a form its pictures: chosen, dropped or pasted, each with its description beside it. Returns what puts one into a field of the form.
+// Lets the user choose, drop or paste pictures, each with its description beside it. Returns a function that puts a
+// picture into a field of the form.
 export const preparePictures = (form) => {
   const pairs = all(".pair", form);
   const inputs = pairs.map((pair) => pair.querySelector("input[type=file]"));
@@ -37,13 +38,13 @@ export const preparePictures = (form) => {
   if (pairs.length === 0) return;
   const tooMany = make("p", { role: "alert" });
   pairs[0].before(tooMany);
-  // Whoever wants pictures is asked at once which.
+  // Opening the pictures section opens the file chooser at once.
   const part = pairs[0].closest("details");
   part.querySelector("summary").addEventListener("click", () => {
     if (!part.open && inputs.every(isFree)) inputs[0].click();
   });
 
-  // Those that are chosen, each with its description, and a field for one more.
+  // The form shows the chosen pictures, each with its description, and a field for one more.
   const isFree = (input) => input.files.length === 0;
   const arrange = () => {
     const free = inputs.findIndex(isFree);
@@ -70,7 +71,7 @@ export const preparePictures = (form) => {
         thumbnail.prepend(paint(bitmap, 160));
         files.items.add(await shrink(file, bitmap, input));
       } catch {
-        // No picture that this browser knows: the server says so.
+        // The browser cannot read this file as a picture. Send it anyway, and let the server report the problem.
         files.items.add(file);
       }
     }
@@ -85,7 +86,7 @@ export const preparePictures = (form) => {
     const room = inputs.filter(isFree).length;
     for (const file of files.slice(0, room)) await put(inputs.find(isFree), file);
     button.disabled = false;
-    // With those that came with the form when it was sent before.
+    // The limit includes the pictures that came with the form when it was sent before.
     const most = inputs.length + all("[name=media]", form).length;
     tooMany.textContent = files.length <= room
       ? "" : say("A post has at most {1} pictures; this one has {2}.", most, most - room + files.length);
@@ -119,7 +120,7 @@ export const preparePictures = (form) => {
   return put;
 };
 
-// On a profile the picture that somebody chooses stands at once where the former was.
+// On the profile form, a chosen avatar or header replaces the old one at once.
 for (const input of all(".portrait input[type=file]")) {
   input.addEventListener("change", async () => {
     const [file, former] = [input.files[0], input.parentNode.querySelector("img")];

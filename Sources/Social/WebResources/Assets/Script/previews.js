@@ -1,6 +1,6 @@
 import { load } from "./renew.js";
 
-// The preview of a new post's link is made within seconds. Its own page has it then.
+// The preview of a new post's link is made within seconds. Poll the post's own page for it.
 let looks = 9;
 const findPreview = async () => {
   const place = document.querySelector("[data-preview]");
@@ -10,6 +10,6 @@ const findPreview = async () => {
     place.replaceWith((await load(place.dataset.preview)).querySelector(".main .preview, .main [data-preview]") || "");
   } catch { /* look again */ }
 };
-// The next look waits for the last one, so that a slow server gets one at a time.
+// Each check waits for the last one, so that a slow server gets one at a time.
 const watchPreviews = () => setTimeout(() => findPreview().then(watchPreviews), 3000);
 watchPreviews();

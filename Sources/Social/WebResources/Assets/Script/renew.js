@@ -2,7 +2,7 @@ import { all, parse } from "./texts.js";
 import { ask } from "./patience.js";
 import { tellTimes } from "./times.js";
 
-// A page that is open for days may be older than its server: then nothing new fits into it.
+// A page that has been open for days may be older than its server's release. Then new content does not fit into it.
 const script = (page) => page.querySelector('script[src^="/assets/"]').src;
 export const fits = (page) => page.querySelector(".timeline") && script(page) === script(document);
 
@@ -17,8 +17,8 @@ export const load = async (address) => {
 
 const ids = (item) => all("article", item).map((post) => post.id).join();
 
-// Shows a list as a page has it that came just now. What was there stays as it is, also the form in which somebody writes.
-// Returns the posts that were not there.
+// Updates the list from a freshly loaded page. Existing items stay as they are, and so does the form in which the user
+// writes. Returns the new posts.
 export const renew = (page) => {
   const [here, there] = [document, page].map((one) => one.querySelector(".timeline"));
   document.adoptNode(there);
@@ -36,14 +36,14 @@ export const renew = (page) => {
   return added;
 };
 
-// Where somebody reads on.
+// Moves the focus to a post.
 export const goTo = (post) => {
   if (!post) return;
   post.focus({ preventScroll: true });
   post.scrollIntoView({ block: "nearest" });
 };
 
-// Older posts come below those that are there, so that somebody can go back to these.
+// Older posts are appended to the list, so that the reader can scroll back.
 document.addEventListener("click", async (event) => {
   const link = event.target.closest(".timeline > .pager [rel=next]");
   const list = document.querySelector(".timeline > .posts");
@@ -53,7 +53,7 @@ document.addEventListener("click", async (event) => {
   link.ariaBusy = "true";
   try {
     const page = await load(link.href);
-    // What was answered may stand there again.
+    // The next page may repeat the parents of replies.
     const items = all(".timeline > .posts > li", page).filter((item) => all("article", item).some((post) => !document.getElementById(post.id)));
     list.append(...items);
     const next = page.querySelector(".timeline > .pager [rel=next]");

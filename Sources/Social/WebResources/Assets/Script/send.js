@@ -6,11 +6,11 @@ import { look } from "./lost.js";
 import { ask, delay, pause } from "./patience.js";
 import { goTo, load, renew } from "./renew.js";
 
-// Says in the form how it stands with it.
+// Shows the status of sending in the form.
 const tell = (form, ...words) => form.querySelector(".sending").replaceChildren(...words);
 
-// Until a server answers again, or somebody goes on at another one: see elsewhere.js. Meanwhile they may write on.
-// reason: the heading of the server's refusal, if there is one.
+// Waits until a server responds again, or the user continues at another one: see elsewhere.js. The user may keep
+// writing meanwhile. `reason` is the heading of the server's refusal, if there is one.
 const wait = async (form, time, reason) => {
   const line = form.querySelector(".sending");
   const text = reason
@@ -19,12 +19,12 @@ const wait = async (form, time, reason) => {
   // Screen readers would read the same text again.
   if (!line.textContent.startsWith(text)) line.textContent = text;
   for (let isThere = false, rest = time; !isThere && form.ariaBusy; rest = delay(2)) {
-    // The page also goes on when it was loaded anew.
+    // Sending continues even if the page is reloaded.
     tabMemory.set("sending", gist(form));
     await pause(rest);
     isThere = await look();
     const links = all("#lost a").map((link) => link.cloneNode(true));
-    // Nobody loses the link that they are about to press.
+    // Add the links only once, so that none is replaced just as the user presses it.
     if (links[0] && !line.children[0]) line.append(" ", say("Or continue on another server:"), " ", ...links);
   }
 };
@@ -34,12 +34,12 @@ const deliver = async (form) => {
     const data = new FormData(form);
     const written = form.elements.message.value;
     const hasPictures = all("input[type=file]", form).some((input) => input.files.length > 0);
-    // A slow line needs longer than a server that is gone, and pictures may take very long.
+    // A retry gets a longer timeout, because the line may only be slow. Pictures may take very long, so they get none.
     const patience = hasPictures ? 0 : failures ? 60000 : 15000;
     let reply = null;
     let reason = "";
     try {
-      // The form's key makes one post of it, however often it arrives.
+      // The form's key makes it one post, however often it arrives.
       reply = await ask(form.getAttribute("action"), {
         method: "POST",
         body: form.enctype === "multipart/form-data" ? data : new URLSearchParams(data),
@@ -85,7 +85,7 @@ document.addEventListener("submit", async (event) => {
   if (address) {
     await forget(form);
     if (value !== written) {
-      // What somebody wrote on meanwhile comes back in the next form, and is a post of its own.
+      // Text that the user typed in the meantime comes back in the next form, and becomes a post of its own.
       form.elements.key.value = "";
       keep(form);
     }
@@ -95,7 +95,7 @@ document.addEventListener("submit", async (event) => {
     try {
       now = await load(location);
     } catch {
-      // The server may be newer than this page, or gone again. The post is there, and the form must not look as if it were not.
+      // The server may be newer than this page, or gone again. The post exists, so the form must not look unsent.
       location.hash = hash;
       return location.reload();
     }
@@ -103,7 +103,7 @@ document.addEventListener("submit", async (event) => {
     renew(now);
     follow();
     const post = document.getElementById(hash.slice(1));
-    // It may be one that this list does not show.
+    // The list may not show this kind of post.
     if (!post) tell(empty, say("Posted"));
     if (value !== written || empty.elements.to) write();
     else if (document.activeElement === document.body) goTo(post);

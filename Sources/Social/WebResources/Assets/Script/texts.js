@@ -1,18 +1,18 @@
-// What the script says, in the reader's language. The English text is what each is known by: see `ScriptTexts`.
+// The script's texts in the reader's language. The English texts are the keys: see `ScriptTexts`.
 const texts = JSON.parse(document.body.dataset.texts || "{}");
 export const { lang, dir } = document.documentElement;
 const plural = new Intl.PluralRules(lang);
 
 export const all = (selector, root = document) => Array.from(root.querySelectorAll(selector));
 
-// Which form is taken follows from the first value.
+// The first value chooses the plural form.
 export const say = (text, ...values) => {
   const forms = texts[text] || {};
   const form = typeof values[0] === "number" ? plural.select(values[0]) : "other";
   return (forms[form] || forms.other || text).replace(/\{(\d)\}/g, (_, place) => values[place - 1]);
 };
 
-// An element with what it has and holds.
+// Creates an element with its properties and children.
 export const make = (name, fields, ...children) => {
   const element = Object.assign(document.createElement(name), fields);
   element.append(...children);
@@ -21,10 +21,10 @@ export const make = (name, fields, ...children) => {
 
 export const parse = (html) => new DOMParser().parseFromString(html, "text/html");
 
-// What a page says that tells of an error.
+// The heading and the message of an error page.
 export const problem = (page) => all("main h1, main h1 + p", page).map((one) => one.textContent).join(" – ");
 
-// A browser may refuse its storage, even to look at it.
+// A browser may refuse all access to its storage, even reading.
 const remembering = (storage) => ({
   get: (name) => {
     try {
@@ -48,5 +48,5 @@ const remembering = (storage) => ({
   },
 });
 export const memory = remembering(() => localStorage);
-// Ends with the tab.
+// This storage ends with the tab.
 export const tabMemory = remembering(() => sessionStorage);

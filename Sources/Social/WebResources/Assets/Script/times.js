@@ -4,7 +4,7 @@ const day = new Intl.DateTimeFormat(lang, { year: "numeric", month: "short", day
 const moment = new Intl.DateTimeFormat(lang, { dateStyle: "full", timeStyle: "short" });
 
 const ago = (then) => {
-  // In minutes.
+  // The age in minutes.
   const age = Math.floor((Date.now() - then) / 60000);
   // The time of a scheduled post. Two clocks may differ by a minute.
   if (age < -1) return moment.format(then);
@@ -15,7 +15,7 @@ const ago = (then) => {
   return day.format(then);
 };
 
-// By the reader's own clock, and as they write it.
+// Shows all times by the reader's own clock, and in their language.
 export const tellTimes = () => {
   for (const time of all("time[datetime]")) {
     const then = Date.parse(time.dateTime);

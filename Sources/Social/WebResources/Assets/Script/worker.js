@@ -1,6 +1,7 @@
 import { ask } from "./patience.js";
 
-// The service worker gets clicks past a dead machine. If no server answers under this name, it shows a page of ours, which leads to the others.
+// The service worker gets clicks past a dead machine. If no server responds under this name, it shows a page of ours,
+// which leads to the others.
 const page = "/offline";
 const keep = async () => (await caches.open("pages")).add(page);
 let isKept = false;
@@ -9,7 +10,7 @@ self.addEventListener("install", () => self.skipWaiting());
 
 self.addEventListener("fetch", (event) => {
   const { method, mode, url, headers, referrer } = event.request;
-  // Whoever takes their data along gets a file that may be large.
+  // Leave the export of an account to the browser, because the file may be large.
   if (mode !== "navigate" || method !== "GET" || new URL(url).pathname === "/account/data") return;
   const show = async () => {
     try {

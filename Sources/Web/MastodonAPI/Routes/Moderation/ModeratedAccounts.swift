@@ -7,10 +7,11 @@ import MicroblogHTTP
 import TupleJSON
 import TupleSpace
 
-/// What moderators see of accounts in apps, and what they can do there. Mastodon calls this the admin API.
+/// The accounts that moderators see in apps, and the actions that they can take. Mastodon calls this the admin API.
 extension MastodonAPI {
     /// A route for moderators.
-    /// - scope: without `admin:`, such as `read:accounts`. The user's role counts only here: elsewhere, apps have the rights of ordinary users.
+    /// - scope: without `admin:`, such as `read:accounts`. The user's role counts only here: on other routes, apps have
+    ///   the rights of ordinary users.
     func onModeration(
         _ routes: inout Routes, _ method: HTTPRequest.Method, _ path: String, needs scope: String,
         _ answer: @escaping @Sendable (Call, SignedInUser) async throws -> Response
@@ -50,7 +51,7 @@ extension MastodonAPI {
                 return call.respond(call.entities.moderatedAccount(changed))
             }
         }
-        // Nobody is marked here, so there is nothing to undo.
+        // No account can be marked as sensitive, so there is nothing to undo.
         onModeration(&routes, .post, "v1/admin/accounts/:id/unsensitive", needs: "write:accounts") { call, _ in
             call.respond(call.entities.moderatedAccount(try call.account()))
         }
@@ -122,7 +123,7 @@ private struct AccountSelection {
         if parameters.flag("staff") || value("permissions") == "staff" {
             roles = Set([Account.Role.moderator, .admin].map(Entities.id))
         }
-        // There are no people of other servers here, no addresses of people, and no other standings.
+        // This list has no remote accounts, no addresses of people, and no other standings.
         isNobody =
             parameters.flag("remote") || value("origin") == "remote"
             || ["by_domain", "email", "ip", "invited_by"].contains { !value($0).isEmpty }
@@ -137,7 +138,8 @@ private struct AccountSelection {
 }
 
 extension MastodonAPI.Call {
-    /// Answers with a page of a complete list, which is sorted from the newest to the oldest entry. Moderators get longer pages.
+    /// Responds with a page of a complete list, which is sorted from the newest to the oldest entry. Moderators get
+    /// longer pages.
     func respond<Item>(_ all: [Item], _ id: (Item) -> TupleID, _ json: (Item) -> JSON) throws -> Response {
         let page = try self.page(of: all, id)
         let oldest = page.last.map(id)
@@ -155,6 +157,6 @@ extension MastodonAPI.Call {
 }
 
 extension APIError {
-    /// Mastodon's answer to people without the right role.
+    /// Mastodon's response to people without the right role.
     static let notAllowed = APIError(.forbidden, "not-allowed", "This action is not allowed")
 }

@@ -8,7 +8,8 @@ import Sodium
 import TupleJSON
 import TupleSpace
 
-/// Rules for other servers, as admins see and change them in apps. Mastodon has two lists: blocked servers, and allowed ones.
+/// Rules for other instances, as admins see and change them in apps. Mastodon has two lists: blocked instances, and
+/// allowed ones.
 extension MastodonAPI {
     func addModeratedServers(to routes: inout Routes) {
         add("domain_blocks", to: &routes, isForAllowed: false, Self.blockedServer) { parameters, former in
@@ -22,7 +23,7 @@ extension MastodonAPI {
         add("domain_allows", to: &routes, isForAllowed: true, Self.allowedServer) { _, _ in RuleChange(.allow) }
         onModeration(&routes, .post, "v1/admin/accounts/:id/unsilence", needs: "write:accounts") { call, user in
             let account = try call.account()
-            // People here are never limited. A rule for the whole server stays.
+            // Local users are never limited. A rule for the whole instance stays.
             if account.remote != nil,
                 try await microblog.federationAdmin.rule(for: account.name.text)?.rule.kind == .limit
             {
@@ -115,7 +116,7 @@ extension MastodonAPI {
         SHA256.hash(host).map { byte in (byte < 16 ? "0" : "") + String(byte, radix: 16) }.joined()
     }
 
-    /// The blocked and limited servers as everybody may see them; nil if the admins keep them to themselves.
+    /// The blocked and limited instances as everybody may see them; nil if the admins keep them to themselves.
     var publishedServers: JSON? {
         microblog.federationAdmin.publishedRules.map { rules in
             .array(

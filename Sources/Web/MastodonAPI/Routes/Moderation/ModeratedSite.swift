@@ -7,7 +7,7 @@ import TupleJSON
 import TupleSpace
 import WebBasics
 
-/// The rest of Mastodon's API for moderators: figures, and lists of what is blocked.
+/// The rest of Mastodon's API for moderators: figures, and blocklists.
 extension MastodonAPI {
     func addModeratedSite(to routes: inout Routes) {
         addModeratedServers(to: &routes)
