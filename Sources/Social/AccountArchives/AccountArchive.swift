@@ -174,7 +174,7 @@ struct AccountArchive: ImportedPictures {
         pictures.reduce(0) { $0 + ($1.path.flatMap { archive.entries[$0]?.size } ?? 0) }
     }
 
-    /// - path: a path from `export`.
+    /// - Parameter path: a path from `export`.
     func picture(_ path: String) throws(BlogError) -> TemporaryFile {
         guard let entry = archive.entries[path] else { throw Archive.damaged }
         guard entry.size <= PictureFile.byteLimit else { throw BlogError(.tooManyBytes(limit: PictureFile.byteLimit)) }

@@ -36,14 +36,14 @@ package struct AccountFileReader {
     /// The number of bytes that are enough to find the file's format.
     private static let beginning = 512
 
-    /// - address: the beginning of links to this cluster, such as `https://starling.example`.
-    /// - formerly: the same at the cluster's former addresses.
+    /// - Parameter address: the beginning of links to this cluster, such as `https://starling.example`.
+    /// - Parameter formerly: the same at the cluster's former addresses.
     package init(address: String, formerly: [String] = []) {
         (hosts, keptBytes) = (([address] + formerly).compactMap { HTMLText.host(of: $0)?.lowercased() }, 0)
     }
 
-    /// - keptBytes: the bytes that were kept from other files of the same archive.
-    /// - long: the full texts of long posts from these files.
+    /// - Parameter keptBytes: the bytes that were kept from other files of the same archive.
+    /// - Parameter long: the full texts of long posts from these files.
     init(address: String, formerly: [String] = [], keptBytes: Int, long: LongTweets) {
         self.init(address: address, formerly: formerly)
         (self.keptBytes, self.long) = (keptBytes, long)
@@ -51,7 +51,7 @@ package struct AccountFileReader {
 
     package mutating func add(_ bytes: [UInt8]) throws(BlogError) { try take(decoder.decode(bytes, isLast: false)) }
 
-    /// - fileName: shows the kind of some lists.
+    /// - Parameter fileName: shows the kind of some lists.
     /// - Throws: if the file is incomplete, or nothing in it can be imported.
     package mutating func end(fileName: String) throws(BlogError) {
         try endPart(fileName: fileName)

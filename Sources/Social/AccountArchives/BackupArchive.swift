@@ -17,7 +17,7 @@ package struct BackupArchive: Sendable {
 
     private static let pieceBytes = 256 << 10
 
-    /// - time: the time that unpacked files show, in milliseconds since 1970.
+    /// - Parameter time: the time that unpacked files show, in milliseconds since 1970.
     init(_ backup: String, from store: any SiteBackups, time: UInt64) async throws {
         (self.store, self.backup, self.time) = (store, backup, time)
         content = try await store.open(backup)

@@ -35,9 +35,9 @@ package struct IncomingData {
 
     package var isPacked: Bool { packed != nil }
 
-    /// - name: the sender's user name.
-    /// - address: the beginning of links to this cluster.
-    /// - formerly: the same at the cluster's former addresses.
+    /// - Parameter name: the sender's user name.
+    /// - Parameter address: the beginning of links to this cluster.
+    /// - Parameter formerly: the same at the cluster's former addresses.
     package init(to microblog: Microblog, by name: AccountName, address: String, formerly: [String] = []) {
         (space, self.name, self.address, self.formerly) = (microblog.archives, name, address, formerly)
         reader = AccountFileReader(address: address, formerly: formerly)

@@ -3,7 +3,7 @@ import Microblog
 
 extension Microblog {
     /// Imports uploaded data, with the pictures of an archive.
-    /// - progress: called with the finished and the total amount, first for unpacking and then for the posts.
+    /// - Parameter progress: called with the finished and the total amount, first for unpacking and then for the posts.
     /// - Returns: the result without the entries that were left out during the upload.
     package func importData(
         _ upload: ImportedData, as user: SignedInUser, progress: @escaping @Sendable (Int, Int) -> Void = { _, _ in }

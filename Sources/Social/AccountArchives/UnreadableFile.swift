@@ -7,7 +7,7 @@ import TupleJSON
 extension BlogError {
     static func unreadable(_ why: Phrase) -> BlogError { BlogError(.invalid, "That file cannot be read: \(why).") }
 
-    /// - place: the part of the file that contains the text.
+    /// - Parameter place: the part of the file that contains the text.
     static func unreadable(_ place: Phrase, _ found: InputText.NoText) -> BlogError {
         let place = Phrase("\(place), line \(found.line), column \(found.column)")
         return found.encodingName.map {

@@ -22,7 +22,7 @@ package struct SiteAddress: Hashable, Sendable, CustomStringConvertible {
     package func person(_ name: String) -> String { "\(self)/users/\(name)" }
     package func post(_ id: UInt64) -> String { "\(self)/posts/\(id)" }
     /// The id of the `Follow` by which a local user asked to follow somebody.
-    /// - fact: the id of the tuple that says so.
+    /// - Parameter fact: the id of the tuple that says so.
     package func follow(by name: String, _ fact: UInt64) -> String { "\(person(name))#follows/\(fact)" }
     /// The id of an actor's public key. All local actors have the same key, but each publishes it under an id of its
     /// own.

@@ -21,7 +21,7 @@ public final class PictureProcessor: Sendable {
     private let asked = Mutex<Task<PictureAbilities, any Error>?>(nil)
     private let known = Mutex<PictureAbilities?>(nil)
 
-    /// - log: receives messages for operators.
+    /// - Parameter log: receives messages for operators.
     public init(_ worker: Worker, log: @escaping @Sendable (String) -> Void = { _ in }) {
         (self.worker, self.log) = (worker, log)
     }

@@ -15,7 +15,7 @@ public struct PictureRequest: Equatable, Sendable {
         }
 
         /// Whether an avatar or header already has the shape and size that processing would give it.
-        /// - hasSmall: whether there is a small version, too.
+        /// - Parameter hasSmall: whether there is a small version, too.
         public func fits(width: Int, height: Int, hasSmall: Bool) -> Bool {
             let isFace = self == .avatar && width > ProcessedPicture.faceSize
             return width <= shape.width && max(1, width / shape.aspect) == height && (hasSmall || !isFace)

@@ -92,7 +92,7 @@ public struct WebPush: Sendable {
     // MARK: - Stored tokens
 
     /// Encrypts a token so that only this cluster's servers can read it.
-    /// - owner: the token can be opened only with the same owner.
+    /// - Parameter owner: the token can be opened only with the same owner.
     public func seal(_ token: String, of owner: String) throws -> [UInt8] {
         Array(
             try AES.GCM.seal(Data(token.utf8), using: sealingKey, authenticating: Data(owner.utf8)).combined ?? Data())

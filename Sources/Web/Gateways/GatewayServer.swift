@@ -210,7 +210,7 @@ package struct GatewayServer: Sendable {
     }
 
     /// Makes this server's setup secret valid at every server, because a proxy may lead people to any of them.
-    /// - server: this server's name.
+    /// - Parameter server: this server's name.
     package func shareSetupSecret(of server: String) async {
         guard let secret = configuration.setupSecret else { return }
         await untilAnswered(attempts: 20) {
@@ -234,7 +234,7 @@ package struct GatewayServer: Sendable {
     }
 
     /// Serves until the task is cancelled, then lets requests in progress end and returns.
-    /// - onReady: called once with the port on which it listens.
+    /// - Parameter onReady: called once with the port on which it listens.
     /// - Throws: `GatewayError` if it cannot listen.
     package func run(onReady: @escaping @Sendable (_ port: Int) async -> Void = { _ in }) async throws {
         let deriving = Task { [microblog, streams, previews] in

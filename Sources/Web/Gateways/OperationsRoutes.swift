@@ -111,7 +111,7 @@ struct OperationsRoutes: Sendable {
 
     /// Responds with `ok`, or with the checks that failed. With `verbose`, each check has a line: `[+]name ok` or
     /// `[-]name failed: why`.
-    /// - notes: more lines for `verbose`, about problems that do not count.
+    /// - Parameter notes: more lines for `verbose`, about problems that do not count.
     private static func response(_ checks: [HealthCheck], notes: [String] = [], isVerbose: Bool) -> Response {
         let isOK = checks.allSatisfy(\.isOK)
         let shown = checks.filter { isVerbose || !$0.isOK }

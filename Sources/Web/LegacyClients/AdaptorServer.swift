@@ -29,7 +29,7 @@ package struct AdaptorServer: Sendable {
     private let listener: HTTPListener
 
     /// Makes an adaptor for the posts.
-    /// - store: the store with the rights of the adaptor's user.
+    /// - Parameter store: the store with the rights of the adaptor's user.
     package init(
         store: any TupleStore, configuration: AdaptorConfiguration, logger: Logger = Logger(label: "starling.adaptor")
     ) {
@@ -37,8 +37,8 @@ package struct AdaptorServer: Sendable {
     }
 
     /// Makes a naming server.
-    /// - sharedDoor: the address of an adaptor that belongs to no single user.
-    /// - servers: the names of the cluster's servers, and the addresses of their pages.
+    /// - Parameter sharedDoor: the address of an adaptor that belongs to no single user.
+    /// - Parameter servers: the names of the cluster's servers, and the addresses of their pages.
     package init(
         namesIn store: any TupleStore, sharedDoor: String,
         servers: @escaping @Sendable () async throws -> [(name: String, uri: String)],
@@ -71,7 +71,7 @@ package struct AdaptorServer: Sendable {
     }
 
     /// Serves until the task is cancelled, then lets calls in progress end and returns.
-    /// - onReady: called once with the port on which it listens.
+    /// - Parameter onReady: called once with the port on which it listens.
     /// - Throws: `GatewayError` if it cannot listen.
     package func run(onReady: @escaping @Sendable (_ port: Int) async -> Void = { _ in }) async throws {
         try await listener.run(onReady: onReady)

@@ -24,7 +24,7 @@ package final class PreviewFetcher: Sendable {
     private let queue = Mutex(PreviewQueue())
     private let reach = Mutex(OutsideReach())
 
-    /// - turn: the time between the looks of two servers.
+    /// - Parameter turn: the time between the looks of two servers.
     package init(
         microblog: Microblog, pages: LinkedPages, turn: Duration, logger: Logger,
         place: @escaping @Sendable (UInt64) async -> Int

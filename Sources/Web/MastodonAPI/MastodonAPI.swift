@@ -112,7 +112,7 @@ package struct MastodonAPI: Sendable {
         }
 
         /// Adds the addresses of the next and previous page.
-        /// - hasOlder: whether there is a next page. Some clients follow `next` until there is none.
+        /// - Parameter hasOlder: whether there is a next page. Some clients follow `next` until there is none.
         func respond(_ items: [JSON], oldest: UInt64?, newest: UInt64?, hasOlder: Bool) -> Response {
             respond(.array(items), oldest: oldest, newest: newest, hasOlder: hasOlder)
         }
@@ -134,8 +134,8 @@ package struct MastodonAPI: Sendable {
                 previous: offset >= limit ? "offset=\(offset - limit)" : nil)
         }
 
-        /// - next: the query with which the next page begins. Its link comes first, because some clients look only there.
-        /// - previous: the query with which the previous page begins.
+        /// - Parameter next: the query with which the next page begins. Its link comes first, because some clients look only there.
+        /// - Parameter previous: the query with which the previous page begins.
         private func respond(_ page: JSON, next: String?, previous: String?) -> Response {
             let places = ["max_id", "min_id", "since_id", "offset"]
             let kept = context.query.filter { !places.contains($0.name) }
@@ -151,7 +151,7 @@ package struct MastodonAPI: Sendable {
 
     typealias Answer = @Sendable (Call) async throws -> Response
 
-    /// - withAnyToken: whether the response is public, so that even an invalid token is accepted.
+    /// - Parameter withAnyToken: whether the response is public, so that even an invalid token is accepted.
     func on(
         _ routes: inout Routes, _ method: HTTPRequest.Method, _ pattern: String,
         upTo limit: Int = GatewayLimits.formBytes, withAnyToken: Bool = false, by threads: Routes.Threads? = nil,
@@ -169,8 +169,8 @@ package struct MastodonAPI: Sendable {
     }
 
     /// A route for users. The user's right is checked after the body has been read.
-    /// - scope: the right that the user must have given to the app.
-    /// - kind: the kind of requests with which this one is counted, in addition to all others of the user.
+    /// - Parameter scope: the right that the user must have given to the app.
+    /// - Parameter kind: the kind of requests with which this one is counted, in addition to all others of the user.
     func on(
         _ routes: inout Routes, _ method: HTTPRequest.Method, _ pattern: String, needs scope: String,
         costs kind: RequestLimits.Kind? = nil, by threads: Routes.Threads? = nil,

@@ -28,7 +28,7 @@ final class EventQueue: Sendable {
     private let state: Mutex<State>
     private let heartbeat: String
 
-    /// - heartbeat: the lines of a heartbeat, without its id.
+    /// - Parameter heartbeat: the lines of a heartbeat, without its id.
     init(startingAt position: Position?, heartbeat: String = ": heartbeat") {
         self.heartbeat = heartbeat
         (blocks, blockSource) = AsyncThrowingStream.makeStream()
@@ -39,7 +39,7 @@ final class EventQueue: Sendable {
     func fail(_ error: any Error) { blockSource.finish(throwing: error) }
 
     /// Feeds the queue until the events end or the task is cancelled.
-    /// - isWelcome: called at each heartbeat. The queue ends once it returns false.
+    /// - Parameter isWelcome: called at each heartbeat. The queue ends once it returns false.
     func pump(
         _ stream: EventStream, heartbeat: Duration, while isWelcome: @escaping @Sendable () async -> Bool = { true }
     ) async throws {

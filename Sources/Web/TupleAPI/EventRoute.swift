@@ -8,8 +8,8 @@ import TupleSpace
 /// Server-sent events: the changes to matching tuples, from a position on. Each event's `id:` is its position, so a client that reconnects with
 /// `Last-Event-ID` continues without gaps or repeats. A browser's EventSource does so by itself.
 extension TupleRoutes {
-    /// - forPage: whether heartbeats are frequent events named `beat`, which the script of a page can hear. Programs would take these for changes.
-    /// - isWelcome: called at each heartbeat to ask whether the client may still listen.
+    /// - Parameter forPage: whether heartbeats are frequent events named `beat`, which the script of a page can hear. Programs would take these for changes.
+    /// - Parameter isWelcome: called at each heartbeat to ask whether the client may still listen.
     package func events(
         _ context: RequestContext, forPage: Bool = false,
         while isWelcome: @escaping @Sendable () async -> Bool = { true }

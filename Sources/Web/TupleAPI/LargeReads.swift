@@ -19,7 +19,7 @@ final class LargeReads: Sendable {
     private let places: Int
     private let state = Mutex(State())
 
-    /// - places: half of the processors by default, so that the others are free for writes.
+    /// - Parameter places: half of the processors by default, so that the others are free for writes.
     init(places: Int = max(1, ProcessInfo.processInfo.activeProcessorCount / 2)) { self.places = places }
 
     func run<Answer>(_ read: () async throws -> Answer) async throws -> Answer {

@@ -23,7 +23,7 @@ extension TupleRoutes {
             .object([.init("spaces", .array(spaces)), .init("more", .bool(result.more))]), position: result.position)
     }
 
-    /// - space: nil for the default policy, which holds for all spaces without their own.
+    /// - Parameter space: nil for the default policy, which holds for all spaces without their own.
     func policy(of space: String?, _ context: RequestContext) async throws -> Response {
         _ = try context.query()
         let result = try await store.policy(of: space)

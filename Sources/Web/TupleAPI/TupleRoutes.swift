@@ -297,7 +297,7 @@ package struct TupleRoutes: Sendable {
         ])
     }
 
-    /// - next: the id after which the next page begins. Nil for taken tuples, which are gone.
+    /// - Parameter next: the id after which the next page begins. Nil for taken tuples, which are gone.
     private static func json(_ tuples: [StoredTuple], more: Bool, next: TupleID? = nil) -> JSON {
         .object(
             [.init("tuples", .array(tuples.map(TupleJSON.json))), .init("more", .bool(more))]

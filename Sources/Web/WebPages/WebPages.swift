@@ -102,7 +102,7 @@ package struct WebPages: Sendable {
         return routes
     }
 
-    /// - status: `seeOther` redirects to the page instead of showing it.
+    /// - Parameter status: `seeOther` redirects to the page instead of showing it.
     func page(_ view: some FramedView, template: String, status: HTTPResponse.Status = .ok) -> Response {
         guard status != .seeOther else { return .redirect(view.frame.path) }
         let language = Languages.named(view.frame.language) ?? Languages.english

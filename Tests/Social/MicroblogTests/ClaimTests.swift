@@ -101,7 +101,7 @@ struct ClaimTests {
     // MARK: - Taking turns
 
     /// Runs `whenFree`, and returns the times in seconds at which it was this server's turn to do the work.
-    /// - answers: the results of the work, one after the other.
+    /// - Parameter answers: the results of the work, one after the other.
     private func turns(
         _ test: TestMicroblog, after servers: Int = 0, within timeout: Int = 60, answers: [Bool] = [true]
     ) async -> [Int] {

@@ -9,7 +9,7 @@ import TupleSpace
 /// admins.
 @Suite("Room for pictures")
 struct PictureRoomTests {
-    /// - bytes: as many as the file has.
+    /// - Parameter bytes: as many as the file has.
     private static func picture(_ number: UInt8, bytes: Int = 100) -> [UInt8] {
         let frame: [UInt8] = [0x2c, 0, 0, 0, 0, 1, 0, 1, 0, 0, 2]
         let head = Array("GIF89a".utf8) + [number, 0, 1, 0, 0, 0, 0]

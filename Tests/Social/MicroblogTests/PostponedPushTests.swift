@@ -8,7 +8,7 @@ struct PostponedPushTests {
 
     private func notifications(_ test: TestMicroblog) -> NotificationService { test.microblog.notifications }
 
-    /// - seconds: until it is due.
+    /// - Parameter seconds: until it is due.
     private func postpone(_ test: TestMicroblog, by seconds: UInt64) async throws -> PostponedPush {
         let claim = notifications(test).claim(toPush: 2, to: TupleID(1))
         #expect(try await claim.take(for: .seconds(15)))

@@ -27,7 +27,7 @@ struct QuoteTests {
             let post = try await blog.posts.post(.init(message: "Earl Grey", topic: "tea"), as: bob)
             let made = try await blog.posts.publish(draft("Look at this", quoting: post), as: carol)
             #expect(made.original.post.quote?.status?.original.post.words == "Earl Grey")
-            /// - text: nil if the quoted post is not sent at all.
+            /// - Parameter text: nil if the quoted post is not sent at all.
             func expect(_ state: Quote.State, _ text: String?, for reader: AccountName? = "mallory") async throws {
                 let second = Microblog(store: test.store)
                 try await test.following(second) {

@@ -6,7 +6,7 @@ import TupleSpace
 @Suite("A restored site")
 struct RestoringTests {
     /// Gives the body another server of the same site, which has just been restored from a backup. The present tuples are those of the backup.
-    /// - later: changes the present state to the one that the site had last.
+    /// - Parameter later: changes the present state to the one that the site had last.
     private func restore(
         _ test: TestMicroblog, cluster: String = "c1", from later: (inout LatestState) -> Void = { _ in },
         _ body: (Microblog) async throws -> Void

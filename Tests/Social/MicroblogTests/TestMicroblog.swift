@@ -43,7 +43,7 @@ struct TestMicroblog {
     }
 
     /// Runs another server's microblog, which follows the same tuples meanwhile.
-    /// - late: the store through which it learns of them; nil for the usual one.
+    /// - Parameter late: the store through which it learns of them; nil for the usual one.
     func following(
         _ blog: Microblog, _ late: (any SharedTupleStore)? = nil, _ body: () async throws -> Void
     ) async throws {

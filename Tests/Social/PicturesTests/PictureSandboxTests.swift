@@ -15,7 +15,7 @@ private func built(_ name: String) -> String {
 @Suite("The sandbox in which pictures are decoded")
 struct PictureSandboxTests {
     /// The output of a process that attempts the action, and the log's line about its end.
-    /// - service: how the service is limited in which it runs, see `Tests/Support/ServiceFilter`.
+    /// - Parameter service: how the service is limited in which it runs, see `Tests/Support/ServiceFilter`.
     private func attempt(_ what: String, _ number: Int32 = 0, service: String? = nil) -> (said: String, logged: String)
     {
         let log = Mutex("")

@@ -15,7 +15,7 @@ enum WrittenPicture {
     }
 
     /// A PNG.
-    /// - colour: red, green, blue and opacity of the pixel in a column and a row.
+    /// - Parameter colour: red, green, blue and opacity of the pixel in a column and a row.
     static func png(
         width: Int, height: Int, _ before: [UInt8] = [], _ after: [UInt8] = [], colour: (Int, Int) -> [UInt8]
     ) -> [UInt8] {

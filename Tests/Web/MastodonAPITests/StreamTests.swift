@@ -45,7 +45,7 @@ struct StreamTests {
         }
     }
 
-    /// - app: nil for a visitor.
+    /// - Parameter app: nil for a visitor.
     private func follow(_ client: RawClient, _ app: Application?, _ query: String) async throws -> TestSocket {
         let token = app.map { "&access_token=\($0.token)" } ?? ""
         let socket = try await TestSocket.open(client, "/api/v1/streaming?stream=\(query)\(token)")

@@ -6,7 +6,7 @@ struct SeenSchemas {
     init(_ schemas: [String: Any]) { self.schemas = schemas }
 
     /// The constructs that some generators refuse, or turn into a type that cannot hold the values.
-    /// - names: of the schemas that this is a part of.
+    /// - Parameter names: of the schemas that this is a part of.
     func problems(of part: Any, in names: [String] = []) -> [String] {
         if let items = part as? [Any] { return items.flatMap { problems(of: $0, in: names) } }
         guard let members = part as? [String: Any] else { return [] }

@@ -386,7 +386,7 @@ struct SessionClient {
         return headers
     }
 
-    /// - path: for the session's own routes, only the part after its address.
+    /// - Parameter path: for the session's own routes, only the part after its address.
     func post(
         _ sequence: Int, _ path: String, _ body: String, acknowledged: Int? = nil
     ) async throws -> RawClient.Reply {

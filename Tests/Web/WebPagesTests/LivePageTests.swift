@@ -17,7 +17,7 @@ struct LivePageTests {
         }
     }
 
-    /// - somebody: nil for a visitor.
+    /// - Parameter somebody: nil for a visitor.
     private func open(_ client: RawClient, _ path: String, as somebody: TestBrowser? = nil) async throws
         -> RawConnection
     {

@@ -8,7 +8,7 @@ import Testing
 
 @Suite("Who uses how much, on the page")
 struct StoragePageTests {
-    /// - room: the free bytes, beside the part of moderators and admins.
+    /// - Parameter room: the free bytes, beside the part of moderators and admins.
     private func withPeople(
         room: UInt64, _ body: (_ alice: TestBrowser, _ bob: TestBrowser, _ app: Application) async throws -> Void
     ) async throws {

@@ -15,7 +15,7 @@ struct TopicRightsTests {
     }
 
     /// Sends the form as it is when somebody only types: its buttons are set to `Everybody`.
-    /// - shown: the values of the page's two fields.
+    /// - Parameter shown: the values of the page's two fields.
     private func save(
         posters: String, readers: String, shown: (posters: String, readers: String) = ("", ""), by alice: TestBrowser
     ) async throws -> String {

@@ -208,7 +208,7 @@ struct AccountListFile {
 
 extension AccountListFile {
     /// The settings in a row of people whom the user follows or mutes.
-    /// - leftOut: is told of settings that cannot be read.
+    /// - Parameter leftOut: is told of settings that cannot be read.
     func followOptions(_ row: SeparatedText.Row, _ leftOut: inout SkippedItems) -> FollowOptions {
         var options = FollowOptions()
         func flag(_ column: Column) -> Bool? {

@@ -100,7 +100,8 @@ extension MastodonFile {
         }
     }
 
-    /// - post: the address of the post, in case that the archive lacks the picture. Readers expect an address.
+    /// - Parameter post: the address of the post, in case that the archive lacks the picture. Readers expect an
+    ///   address.
     private static func picture(_ picture: AccountExport.Picture, in post: String) -> JSON {
         [
             "type": "Document", "mediaType": mediaType(picture.path ?? ".jpg"),

@@ -7,7 +7,7 @@ import WebBasics
 
 extension AccountExport {
     /// The account's data as a JSON file.
-    /// - now: milliseconds since 1970. Some polls show their votes only after the end.
+    /// - Parameter now: milliseconds since 1970. Some polls show their votes only after the end.
     package func json(of name: AccountName, now: UInt64 = ClusterClock().now) -> JSON {
         StarlingFile.json(self, of: name, now: now)
     }

@@ -13,7 +13,7 @@ enum TwitterFile {
         return ["tweets", "tweet", "community_tweet", "profile", "account"].contains(where: names.contains)
     }
 
-    /// - long: the full texts of posts that are shortened here.
+    /// - Parameter long: the full texts of posts that are shortened here.
     /// - Returns: nil if the entry is a boost of another person's post, or no post at all.
     static func post(_ entry: JSON, _ long: LongTweets, _ leftOut: inout SkippedItems) -> AccountExport.Post? {
         let tweet = entry["tweet"] ?? entry
@@ -57,7 +57,7 @@ enum TwitterFile {
 
     private static let linksPerPost = 100
 
-    /// - names: the members with the address in the text, and with the full address.
+    /// - Parameter names: the members with the address in the text, and with the full address.
     static func lengthen(_ links: JSON?, _ names: (short: String, long: String), in text: inout String) {
         // The number of links is limited, because a file may contain anything, and each link makes the text longer.
         for link in (links?.elements ?? []).prefix(linksPerPost) {

@@ -27,7 +27,7 @@ struct Archive: Sendable {
     /// No file that is needed has a longer name.
     private static let nameBytes = 255
 
-    /// - unpack: unpacks a tar file from gzip.
+    /// - Parameter unpack: unpacks a tar file from gzip.
     init(_ file: TemporaryFile, unpack: (TemporaryFile) throws(BlogError) -> TemporaryFile) throws(BlogError) {
         let beginning = try file.piece(at: 0, upTo: 4)
         if beginning.starts(with: Self.zipMark) {
@@ -43,7 +43,7 @@ struct Archive: Sendable {
     static let gzipMark: [UInt8] = [0x1F, 0x8B]
     static let tarMark = (place: 257, text: Array("ustar".utf8))
 
-    /// - beginning: the first bytes of the file. 512 are enough.
+    /// - Parameter beginning: the first bytes of the file. 512 are enough.
     static func isOne(_ beginning: [UInt8]) -> Bool {
         beginning.starts(with: zipMark) || beginning.starts(with: gzipMark)
             || beginning.dropFirst(tarMark.place).starts(with: tarMark.text)

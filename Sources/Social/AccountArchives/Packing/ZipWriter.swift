@@ -9,7 +9,7 @@ struct ZipWriter {
     private static let large = 0xFFFF_FFFF
 
     /// - Returns: the file's header. The file's bytes must follow it.
-    /// - time: milliseconds since 1970.
+    /// - Parameter time: milliseconds since 1970.
     mutating func begin(_ name: String, byteCount: Int, checksum: UInt32, time: UInt64) -> [UInt8] {
         let bytes = Array(name.utf8)
         // Numbers that are too large for their fields come after the name.

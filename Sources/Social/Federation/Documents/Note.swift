@@ -84,7 +84,7 @@ package struct Note: Sendable {
         return sides.count == 2 ? (Int(sides[0]), Int(sides[1])) : nil
     }
 
-    /// - page: the address where people can vote in a poll.
+    /// - Parameter page: the address where people can vote in a poll.
     private static func message(_ object: JSON, title: String, page: String) -> String {
         var content = object["content"]?.string
         if content == nil, case .object(let languages)? = object["contentMap"] {

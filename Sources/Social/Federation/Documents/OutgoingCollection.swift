@@ -3,7 +3,7 @@ import TupleJSON
 /// The collections of a person: posts, followers, followed people. They are complete documents, with their context.
 package enum OutgoingCollection {
     /// A collection that shows only its size.
-    /// - first: the address of the first page; nil if nobody may see the members.
+    /// - Parameter first: the address of the first page; nil if nobody may see the members.
     package static func json(_ id: String, count: Int, first: String? = nil) -> JSON {
         JSON.object([Documents.context]).adding(
             .members([
@@ -13,7 +13,7 @@ package enum OutgoingCollection {
     }
 
     /// The public replies to a post, the oldest first: all of them, or only the first ones.
-    /// - answers: the ids of the local and remote replies.
+    /// - Parameter answers: the ids of the local and remote replies.
     package static func replies(to post: UInt64, _ answers: [String], at site: SiteAddress) -> JSON {
         JSON.object([Documents.context]).adding([
             "id": .string(site.replies(to: post)), "type": "Collection", "items": .list(answers),

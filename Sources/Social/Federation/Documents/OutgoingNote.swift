@@ -64,7 +64,7 @@ package struct OutgoingNote: Sendable {
     /// The document. It is a part of an activity, or a document of its own if it gets `Documents.context`.
     package func json(at site: SiteAddress) -> JSON { json(at: site, also: []) }
 
-    /// - people: the ids of people who are addressed, but not mentioned.
+    /// - Parameter people: the ids of people who are addressed, but not mentioned.
     func json(at site: SiteAddress, also people: [String]) -> JSON {
         let tags =
             mentions.map { JSON.members(["type": "Mention", "href": .string($0.id), "name": .string("@\($0.name)")]) }

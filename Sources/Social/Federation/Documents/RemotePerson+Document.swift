@@ -87,7 +87,7 @@ extension RemotePerson {
     }
 
     /// The URL in a member that may be a URL, an object with a URL, or a list of these.
-    /// - type: the beginning of the media type that is preferred if there are several.
+    /// - Parameter type: the beginning of the media type that is preferred if there are several.
     static func link(_ member: JSON?, type: String) -> String? {
         let links = (member?.values ?? []).flatMap { link in
             // A `Link` has `href`, and an `Image` has `url`, which may again be a list of links.

@@ -49,7 +49,7 @@ struct FullName: Hashable, Sendable, CustomStringConvertible {
 
     var description: String { "\(user)@\(host)" }
 
-    /// - text: may begin with `@` or `acct:`.
+    /// - Parameter text: may begin with `@` or `acct:`.
     /// - Returns: nil for a name that no instance would give.
     init?(_ text: String) {
         let name = text.hasPrefix("acct:") ? text.dropFirst(5) : text.drop { $0 == "@" }

@@ -44,7 +44,7 @@ struct Interpreter<Known: KnownState> {
     // MARK: - Relations and reactions
 
     /// The actions that can be undone.
-    /// - isUndone: whether the actor undoes the action, which needs no permission.
+    /// - Parameter isUndone: whether the actor undoes the action, which needs no permission.
     private func kind(
         of activity: IncomingActivity, by person: RemotePerson?, isUndone: Bool = false
     ) -> VerifiedActivity.Kind? {

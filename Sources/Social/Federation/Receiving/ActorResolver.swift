@@ -52,7 +52,7 @@ package struct ActorResolver: Sendable {
         question = FullName(name).map { .webFinger($0) }
     }
 
-    /// - id: the URL of a person's document, or of their key.
+    /// - Parameter id: the URL of a person's document, or of their key.
     package init(id: String, now: UInt64) { self.init(id: id, keyID: nil, now: now) }
 
     /// Fetches the document of a person who is known already. This needs one fetch, unless the name has changed.

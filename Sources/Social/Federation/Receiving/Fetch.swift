@@ -16,7 +16,7 @@ package struct Fetch: Hashable, Sendable {
 }
 
 package enum FetchResult: Sendable {
-    /// - url: the address after redirects.
+    /// - Parameter url: the address after redirects.
     case found(JSON, url: String)
     /// The instance says that the document is gone for ever (410).
     case gone

@@ -13,7 +13,7 @@ struct IncomingActivity: Sendable {
     let objectID: String
     private let document: JSON
 
-    /// - actor: the person who did it, if this activity is within another one. Then it need not repeat that, nor have an id.
+    /// - Parameter actor: the person who did it, if this activity is within another one. Then it need not repeat that, nor have an id.
     /// - Returns: nil if a member is missing that all activities need.
     init?(_ document: JSON, within actor: String? = nil) {
         guard let type = document.types.first, let author = document["actor"]?.values.first?.id ?? actor,

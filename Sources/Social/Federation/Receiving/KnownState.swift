@@ -67,10 +67,10 @@ package struct VerifiedActivity: Sendable {
     package indirect enum Kind: Sendable {
         /// Follows the local user with this user name.
         case follow(String)
-        /// - answers: the post that the note replies to, if this instance knows it.
+        /// - Parameter answers: the post that the note replies to, if this instance knows it.
         case post(Note, answers: KnownPost?)
         case edit(Note)
-        /// - uri: the post's id.
+        /// - Parameter uri: the post's id.
         case delete(uri: String)
         case like(KnownPost)
         case boost(KnownPost)
@@ -89,7 +89,7 @@ package struct VerifiedActivity: Sendable {
         /// The profile has changed. The new one is in `person`.
         case changeProfile
         case deleteAccount
-        /// - id: the id of the activity that is undone.
+        /// - Parameter id: the id of the activity that is undone.
         case undo(Kind, id: String)
     }
 

@@ -23,7 +23,7 @@ package struct AddressSearch: DocumentSearch {
     private var asked: Set<String> = []
     private var fetches = 0
 
-    /// - now: milliseconds since 1970.
+    /// - Parameter now: milliseconds since 1970.
     package init(_ address: RemoteAddress, now: UInt64) { (self.address, self.now) = (address, now) }
 
     package mutating func begin(_ known: some KnownState) -> SearchStep<Found> {

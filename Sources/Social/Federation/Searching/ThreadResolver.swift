@@ -19,7 +19,7 @@ package struct ThreadResolver: DocumentSearch {
 
     private enum Item {
         /// The id of a note, or the whole note.
-        /// - from: the address of the document that has it.
+        /// - Parameter from: the address of the document that has it.
         case note(JSON, from: String)
         /// The address of a collection, of one of its pages, or of a note that names its replies.
         case list(String)
@@ -52,7 +52,7 @@ package struct ThreadResolver: DocumentSearch {
     private var lastHost = ""
     private var hasAnswer = false
 
-    /// - now: milliseconds since 1970.
+    /// - Parameter now: milliseconds since 1970.
     package init(_ place: Place, now: UInt64) {
         (self.place, self.now) = (place, now)
         switch place {
@@ -185,7 +185,7 @@ package struct ThreadResolver: DocumentSearch {
     }
 
     /// Reads a collection, or a page of one. Instead of it, there may be only its address, or a list of notes.
-    /// - url: the address of the document that has it. Its instance must have all pages.
+    /// - Parameter url: the address of the document that has it. Its instance must have all pages.
     private mutating func read(list: JSON, from url: String) {
         if let address = list.string {
             if RemoteURL.areOfOneHost(address, url) { add(.list(address)) }

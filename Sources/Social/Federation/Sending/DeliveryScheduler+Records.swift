@@ -42,7 +42,7 @@ extension DeliveryScheduler {
         return progress.steps
     }
 
-    /// - isDone: false if the write failed. The next one repeats its steps.
+    /// - Parameter isDone: false if the write failed. The next one repeats its steps.
     package mutating func recorded(_ isDone: Bool) {
         guard let written = writing else { return }
         writing = nil

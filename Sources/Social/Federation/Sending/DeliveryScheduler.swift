@@ -29,7 +29,7 @@ package struct DeliveryScheduler: Sendable {
 
     package enum Outcome: Hashable, Sendable {
         /// The instance responded.
-        /// - pause: the milliseconds in its header `Retry-After`, or 0.
+        /// - Parameter pause: the milliseconds in its header `Retry-After`, or 0.
         case answered(status: Int, pause: UInt64 = 0)
         case silence
         /// There was nothing to send. For example, the post has been deleted, or no recipient is left at that instance.
@@ -99,7 +99,7 @@ package struct DeliveryScheduler: Sendable {
     // MARK: - Work
 
     /// The tasks that can begin now. Each is returned once, until `finish` is called.
-    /// - now: milliseconds since 1970.
+    /// - Parameter now: milliseconds since 1970.
     package mutating func begin(at now: UInt64, _ recipients: some Recipients) -> [DeliveryTask] {
         assign(at: now, recipients)
         deletions.limit(at: now)
@@ -266,7 +266,7 @@ package struct DeliveryScheduler: Sendable {
     /// After this many such responses, which takes six hours, the activity itself may be what brings the instance down.
     private static let triesOfDown = 6
 
-    /// - failures: how often the instance has failed in a row.
+    /// - Parameter failures: how often the instance has failed in a row.
     private static func verdict(
         _ outcome: Outcome, _ attempt: HostProgress.Attempt, after failures: Int = 0
     ) -> Verdict {

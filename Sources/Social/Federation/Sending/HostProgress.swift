@@ -115,7 +115,7 @@ struct HostProgress: Sendable {
     }
 
     /// The instance must be tried again later, with the same activity.
-    /// - pause: the pause that the instance asked for; 0 if it named none.
+    /// - Parameter pause: the pause that the instance asked for; 0 if it named none.
     mutating func fail(_ entry: UInt64, pause: UInt64, at now: UInt64) {
         record.failures = min(record.failures + 1, 1_000)
         if record.silentSince == 0 { record.silentSince = max(1, now) }

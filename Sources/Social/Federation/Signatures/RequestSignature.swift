@@ -191,7 +191,7 @@ package struct RequestSignature: Hashable, Sendable {
         Data(Sodium.SHA256.hash(body)).base64EncodedString()
     }
 
-    /// - field: the header `Digest`, which may have several digests (RFC 3230). One must be SHA-256.
+    /// - Parameter field: the header `Digest`, which may have several digests (RFC 3230). One must be SHA-256.
     private static func isDigest(_ field: String, of body: [UInt8]) -> Bool {
         let right = digest(of: body)
         return field.split(separator: ",").contains { part in

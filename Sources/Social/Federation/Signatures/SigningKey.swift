@@ -36,7 +36,7 @@ package struct SigningKey: Sendable {
         #endif
     }
 
-    /// - publicKey: the key of another instance in PEM.
+    /// - Parameter publicKey: the key of another instance in PEM.
     package static func isValid(_ signature: [UInt8], of text: String, by publicKey: String) -> Bool {
         #if TLS
         guard let bytes = bytes(of: publicKey), let key = try? _RSA.Signing.PublicKey(derRepresentation: bytes) else {
@@ -64,7 +64,7 @@ package struct SigningKey: Sendable {
     // MARK: - In the settings
 
     /// Encrypts the key for its tuple.
-    /// - secret: the cluster's secret.
+    /// - Parameter secret: the cluster's secret.
     package func sealed(_ secret: [UInt8]) -> [UInt8] {
         #if TLS
         return SecretBox.seal(Array(key.derRepresentation), key: Self.sealingKey(secret))

@@ -35,7 +35,7 @@ package struct HostRecord: Hashable, Sendable {
         [.string("host"), .string(host), .id(sent), .id(UInt64(failures)), .id(nextTry), .id(silentSince)]
     }
 
-    /// - host: nil to find the records of all servers.
+    /// - Parameter host: nil to find the records of all servers.
     package static func template(of host: String? = nil) -> Template {
         Template(
             [.literal(.string("host")), host.map { .literal(.string($0)) } ?? .any] + Array(repeating: .any, count: 4))

@@ -101,7 +101,7 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     }
 
     /// Writes the entry.
-    /// - object: the id of a post or tuple that an earlier step of the same transaction writes, finds or takes. If nil, `self.object` counts.
+    /// - Parameter object: the id of a post or tuple that an earlier step of the same transaction writes, finds or takes. If nil, `self.object` counts.
     package func step(object: Transaction.Field? = nil) -> Transaction.Step {
         var written = fields.map { Transaction.Field.value($0) }
         if let object { written[2] = object }

@@ -4,7 +4,7 @@ import Sodium
 /// The address at which our servers show a remote picture, so that its instance does not learn who sees it:
 /// `/proxy/<URL in base64url>/<signature>`. The signature keeps strangers from using our servers as a proxy.
 package enum ProxiedPicture {
-    /// - secret: the cluster's secret.
+    /// - Parameter secret: the cluster's secret.
     package static func path(of url: String, secret: [UInt8]) -> String {
         "/proxy/\(text(of: Array(url.utf8)))/\(signature(of: url, secret))"
     }

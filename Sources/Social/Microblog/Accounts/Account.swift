@@ -71,7 +71,7 @@ package struct Account: Equatable, Sendable, Identifiable {
     static func template(named name: AccountName) -> Template { .strings(name.key, nil, nil, nil, nil) }
 
     /// Finds the account only while it is active.
-    /// - role: the role that it must have; nil for any.
+    /// - Parameter role: the role that it must have; nil for any.
     static func template(of account: Account, as role: Role?) -> Template {
         .strings(account.name.key, account.name.text, role?.rawValue, Standing.active.rawValue, nil)
     }

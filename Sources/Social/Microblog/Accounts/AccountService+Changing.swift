@@ -102,7 +102,7 @@ extension AccountService {
     }
 
     /// Changes a role or standing for an operator, whose name comes from their key.
-    /// - reason: a moderator's reason for the same suspension before a restore; empty if there was none.
+    /// - Parameter reason: a moderator's reason for the same suspension before a restore; empty if there was none.
     /// - Returns: also the number of sessions and tokens that ended.
     package func change(
         _ name: AccountName, byOperator who: AccountName, role: Account.Role? = nil, standing: Account.Standing? = nil,

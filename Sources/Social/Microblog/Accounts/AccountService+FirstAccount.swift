@@ -81,7 +81,7 @@ extension AccountService {
     }
 
     /// Empties the spaces where anybody could write invitations, sessions or rights until now, and read the cluster's secret.
-    /// - turn: only tuples that are older than this one are removed.
+    /// - Parameter turn: only tuples that are older than this one are removed.
     private func clearAway(before turn: TupleID) async throws {
         // Drop held tuples first. Otherwise one could return after its space was searched.
         try await dropHeld(before: turn)

@@ -5,7 +5,7 @@ import TupleSpace
 extension AccountService {
     private static let founder = "starling-setup-"
 
-    /// - server: the server's name. Its previous secret becomes invalid.
+    /// - Parameter server: the server's name. Its previous secret becomes invalid.
     package func share(setupSecret secret: String, of server: String) async throws {
         let token = TokenRecord(digest: Secret.digest(secret), user: Self.founder + server)
         for former in try await setupTokens() where former.user == token.user && former.digest != token.digest {

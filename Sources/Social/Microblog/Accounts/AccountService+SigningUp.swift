@@ -13,7 +13,7 @@ extension AccountService {
         return found.tuple?.tuple.fields[1].text.flatMap(SignUpRule.init) ?? .closed
     }
 
-    /// - invitation: the invitation's code; nil if everybody may sign up.
+    /// - Parameter invitation: the invitation's code; nil if everybody may sign up.
     package func signUp(name: AccountName, password: String, invitation: String?) async throws -> Account {
         // Phones add a space after each word.
         let name = name.plain
@@ -66,7 +66,7 @@ extension AccountService {
         return try await create(name, password, role, by: `operator`)
     }
 
-    /// - role: the future role of somebody who signs up by themselves; nil if the staff makes the account.
+    /// - Parameter role: the future role of somebody who signs up by themselves; nil if the staff makes the account.
     static func check(name: AccountName, password: String, for role: Account.Role? = nil) throws {
         if let problem = PostRules.problem(user: name.text) { throw problem }
         if role == .user, StaffNames.contains(name) {

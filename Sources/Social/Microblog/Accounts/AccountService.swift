@@ -13,7 +13,7 @@ package struct AccountService: BlogService {
     // MARK: - Looking up
 
     /// Accounts of any standing whose names begin with the text, newest first.
-    /// - before: only accounts that are older than this one.
+    /// - Parameter before: only accounts that are older than this one.
     package func people(like text: String, limit: Int, before: TupleID? = nil) -> [Account] {
         let key = AccountName(text).key
         let found = index.read(\.accounts.byKey).filter { known, account in

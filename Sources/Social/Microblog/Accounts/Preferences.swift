@@ -34,7 +34,7 @@ package struct Preferences: Equatable, Sendable {
     package init() {}
 
     /// Replaces the preferences that belong to this kind of record.
-    /// - entries: the record's map; empty for the usual preferences.
+    /// - Parameter entries: the record's map; empty for the usual preferences.
     mutating func read(_ entries: [Value.MapEntry], of kind: PersonalRecord.Kind) {
         guard kind == .furtherPreferences else {
             visibility = entries["visibility"]?.text.flatMap(Visibility.init) ?? .public

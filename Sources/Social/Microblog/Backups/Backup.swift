@@ -99,7 +99,7 @@ extension SiteService {
     }
 
     /// Corrects the record of the last backup.
-    /// - new: nil if the backup is gone.
+    /// - Parameter new: nil if the backup is gone.
     /// - Returns: false if the record has changed meanwhile.
     func correct(_ old: Backup, to new: Backup?) async throws -> Bool {
         guard let stored = try await storedBackup(Backup.template, .linearizable), stored.backup == old else {

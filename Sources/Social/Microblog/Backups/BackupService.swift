@@ -141,7 +141,7 @@ package final class BackupService: BlogService {
         return store
     }
 
-    /// - last: the last backup, if nobody asked for this one.
+    /// - Parameter last: the last backup, if nobody asked for this one.
     private func make(in store: any SiteBackups, after last: Backup? = nil) async throws -> BackupReport {
         defer { state.withLock { $0.workingSince = nil } }
         do {
@@ -198,7 +198,7 @@ package final class BackupService: BlogService {
     }
 
     /// Makes the nightly backup if it is time for one.
-    /// - now: milliseconds since 1970.
+    /// - Parameter now: milliseconds since 1970.
     func look(_ now: UInt64) async {
         guard store != nil else { return }
         await copyLatestState()
@@ -211,7 +211,7 @@ package final class BackupService: BlogService {
     }
 
     /// Makes a new backup if the last one is gone.
-    /// - now: milliseconds since 1970.
+    /// - Parameter now: milliseconds since 1970.
     func replaceLostBackup(_ now: UInt64) async {
         guard let watch else { return }
         await log.attempt(to: "replace a lost backup") {
@@ -243,7 +243,7 @@ package final class BackupService: BlogService {
     }
 
     /// Keeps other servers from making the nightly backup, unless the one in progress hangs.
-    /// - now: milliseconds since 1970.
+    /// - Parameter now: milliseconds since 1970.
     func renewClaim(_ now: UInt64) async {
         guard mayEnd(now) else { return }
         // If too few servers answer, the next attempt comes a minute later.
@@ -263,7 +263,7 @@ package final class BackupService: BlogService {
     }
 
     /// Warns once a day if the last good backup is too old.
-    /// - now: milliseconds since 1970.
+    /// - Parameter now: milliseconds since 1970.
     func warnIfOld(_ now: UInt64) async {
         // The backup in progress may be a good one.
         guard let store, now >= state.withLock({ $0.warnsAt }), !mayEnd(now) else { return }

@@ -52,7 +52,7 @@ final class BackupWatch: Sendable {
     }
 
     /// Whether it is this server's turn to replace a lost backup.
-    /// - now: milliseconds since 1970.
+    /// - Parameter now: milliseconds since 1970.
     func isTurn(toReplace lost: Backup, at now: UInt64) -> Bool {
         let turns = UInt64(store.turn) + (store.isNamed ? 0 : Self.turnsOfNamedPlaces)
         return state.withLock { state in
@@ -64,7 +64,7 @@ final class BackupWatch: Sendable {
         }
     }
 
-    /// - now: milliseconds since 1970.
+    /// - Parameter now: milliseconds since 1970.
     func noteReplacement(at now: UInt64) { state.withLock { $0.replacements = ($0.replacements.count + 1, now) } }
 
     func noteNightlyBackup() { state.withLock { $0.replacements = (0, 0) } }

@@ -85,10 +85,10 @@ package protocol SiteBackups: Sendable {
     /// - Throws: if that disk is not mounted, so that the backup would go to the disk below.
     func confirm(_ last: Backup) async throws
     /// Makes a backup, and reads it and all earlier ones. Deletes the oldest, and the pictures that no backup needs.
-    /// - kept: the number of backups of servers that stay.
+    /// - Parameter kept: the number of backups of servers that stay.
     func make(at time: UInt64, kept: Int) async throws -> BackupReport
     /// Copies the latest state of the site beside the backups, if it has changed: see `RestoreService`.
-    /// - last: the last backup. Somebody may have made it by hand, in another folder of this machine.
+    /// - Parameter last: the last backup. Somebody may have made it by hand, in another folder of this machine.
     func copyLatestState(beside last: Backup?) async throws
     /// Prepares the data of a backup, which replaces this server's own data at its next start.
     func restore(_ name: String) async throws

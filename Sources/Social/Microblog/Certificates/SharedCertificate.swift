@@ -56,7 +56,7 @@ package struct SharedCertificate: Equatable, Sendable {
     }
 
     /// The same certificate in new copies, for other members.
-    /// - former: the copies so far, if there are any.
+    /// - Parameter former: the copies so far, if there are any.
     package func replacing(_ former: SharedCertificate?, to members: [[UInt8]]) -> SharedCertificate {
         var new = self
         new.wasExposed = former?.isExposed(beyond: members) ?? false

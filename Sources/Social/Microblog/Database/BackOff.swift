@@ -21,7 +21,7 @@ package struct BackOff: Sendable {
     package mutating func reset() { pause = first }
 
     /// Repeats a request while the cluster answers `busy`, which means that nothing was done. Use it to record work that cannot be undone.
-    /// - timeout: counts from the first refusal.
+    /// - Parameter timeout: counts from the first refusal.
     /// - Throws: any other error at once, and `busy` if the time is over or the task is cancelled.
     package static func whileBusy<Result, Problem: Error>(
         for timeout: Duration = .seconds(60), _ request: () async throws(Problem) -> Result

@@ -58,7 +58,7 @@ extension BlogDatabase {
     }
 
     /// Reads the record as the cluster has it now, and puts the changed one in its place.
-    /// - body: may be called again, if another app of the user changed the record first.
+    /// - Parameter body: may be called again, if another app of the user changed the record first.
     func change<Thing: ChangeableRecord>(
         _ id: TupleID, as user: SignedInUser, _ body: (inout Thing) throws -> Void
     ) async throws -> Thing {
@@ -78,7 +78,7 @@ extension BlogDatabase {
         }
     }
 
-    /// - build: adds steps that fail if the record has changed. Then it is called again with the new record.
+    /// - Parameter build: adds steps that fail if the record has changed. Then it is called again with the new record.
     private func update<Thing: ChangeableRecord>(
         _ id: TupleID, as user: SignedInUser,
         _ build: (PersonalRecord, inout Thing, inout BlogTransaction) throws -> Void
@@ -112,8 +112,8 @@ extension BlogDatabase {
     // MARK: - Facts
 
     /// Adds or deletes a fact. Adding it twice leaves one.
-    /// - more: further steps that are done only if the fact is new.
-    /// - lease: the time after which a new fact ends.
+    /// - Parameter more: further steps that are done only if the fact is new.
+    /// - Parameter lease: the time after which a new fact ends.
     /// - Returns: the id of the fact's tuple, if the fact is set now.
     @discardableResult
     func set(
@@ -168,7 +168,7 @@ extension PersonalRecord {
     var written: Transaction.Step { .write(fields, to: kind.space) }
 
     /// Finds all records of a kind about one person, post or word, whatever their other fields.
-    /// - more: the number of fields after that.
+    /// - Parameter more: the number of fields after that.
     static func template(_ kind: Kind, by name: AccountName?, of what: Value, more: Int) -> Template {
         let owner = name.map { TemplateField.literal(.name($0)) } ?? .any
         return Template(

@@ -22,7 +22,7 @@ package struct Claim: Sendable {
     /// Tells this server's claim from that of another server, which may claim the work once this claim has expired.
     private let claimant = UInt64.random(in: 0...UInt64(Int64.max))
 
-    /// - space: where only servers may write.
+    /// - Parameter space: where only servers may write.
     init(_ key: [Value], in space: String, of database: BlogDatabase) {
         (self.key, self.space, self.database) = (key, space, database)
     }
@@ -43,7 +43,7 @@ package struct Claim: Sendable {
     package func take(for lease: Duration) async throws(Failure) -> Bool { try await writeFirst(.claimed, lease) }
 
     /// Extends this server's claim, so that long work needs no long lease.
-    /// - steps: run together with this, or not at all.
+    /// - Parameter steps: run together with this, or not at all.
     /// - Returns: false if the claim had expired, so that another server may have it.
     @discardableResult
     package func renew(for lease: Duration, _ steps: [Transaction.Step] = []) async throws(Failure) -> Bool {
@@ -65,7 +65,7 @@ package struct Claim: Sendable {
     }
 
     /// Records that the work is done, so that no other server does it again. Waits while the cluster is busy.
-    /// - steps: run together with this, or not at all.
+    /// - Parameter steps: run together with this, or not at all.
     /// - Returns: false if the claim had expired, so that another server may have done it, too.
     @discardableResult
     package func finish(

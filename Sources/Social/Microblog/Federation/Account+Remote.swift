@@ -60,7 +60,7 @@ extension Account {
 
 extension AttachedPicture {
     /// A picture of a remote post. Our servers proxy it, so that its instance does not learn who sees it.
-    /// - secret: the cluster's secret.
+    /// - Parameter secret: the cluster's secret.
     func proxied(of owner: AccountName, _ secret: [UInt8]?) -> ShownPicture? {
         guard let url, let secret, owner.isRemote else { return nil }
         return ShownPicture(image: self, address: ProxiedPicture.path(of: url, secret: secret))

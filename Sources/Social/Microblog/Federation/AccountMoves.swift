@@ -41,7 +41,7 @@ extension FederationService {
     }
 
     /// Lets a remote account move here. Its owner then starts the move there.
-    /// - text: the full name or URL of the old account, as people copy it.
+    /// - Parameter text: the full name or URL of the old account, as people copy it.
     package func addAlias(_ text: String, as user: SignedInUser) async throws {
         let person = try await person(at: text, for: user)
         let known = index.read { $0.aliases(of: user.name) }
@@ -175,7 +175,7 @@ extension InboxService {
         return true
     }
 
-    /// - kind: `mute` or `block`.
+    /// - Parameter kind: `mute` or `block`.
     private func people(who kind: String, _ other: String) async throws(Failure) -> [AccountName] {
         let found = try await server.readAllPages(.strings(kind, nil, other), from: BlogSpaces.own, consistency: .local)
         return Set(found.compactMap(\.tuple.fields[1].name)).sorted()

@@ -13,7 +13,8 @@ extension BlogDatabase {
 
     /// Keeps a remote post for a year, because a local user replied to, liked, boosted or bookmarked it. Does nothing
     /// for other posts.
-    /// - withThread: whether to keep the posts above it, too. A reply would be hard to understand without them.
+    /// - Parameter withThread: whether to keep the posts above it, too. A reply would be hard to understand without
+    ///   them.
     func keep(_ post: TupleID, withThread: Bool = true) async {
         let posts = index.read { $0.remotePosts(at: post.rawValue, andAbove: withThread ? Self.keptAbove : 0) }
         await renew(posts, for: FederationLimits.markedPostMilliseconds - FederationLimits.day)

@@ -97,7 +97,7 @@ struct FederationIndex: Sendable {
     // MARK: - Rules
 
     /// Whether nothing may pass between this instance and another one, or one of its actors.
-    /// - host: a host, which may have a port, or a full name.
+    /// - Parameter host: a host, which may have a port, or a full name.
     func isBlocked(_ host: some StringProtocol) -> Bool {
         guard let setting = setting?.setting, setting.isOnlyForAllowed || !rules.isEmpty else { return false }
         let name = host.lowercased()
@@ -122,7 +122,7 @@ struct FederationIndex: Sendable {
     var canReadBlockedUsers: Bool { blocks != settledBlocks }
 
     /// Notes that a search found nobody.
-    /// - blocks: the number of `blocks` when the search began.
+    /// - Parameter blocks: the number of `blocks` when the search began.
     mutating func noteNobodyBlocked(at blocks: Int) { settledBlocks = max(settledBlocks, blocks) }
 
     // MARK: - Changing
@@ -147,7 +147,7 @@ struct FederationIndex: Sendable {
         fields.count == 2 && fields[0].text == "federation key" ? fields[1].bytes : nil
     }
 
-    /// - secret: signs the addresses of pictures.
+    /// - Parameter secret: signs the addresses of pictures.
     mutating func change(_ space: String, _ stored: StoredTuple, isPresent: Bool, _ secret: [UInt8]?) {
         let (id, fields) = (stored.id.rawValue, stored.tuple.fields)
         if space == FederationSpaces.rules {

@@ -9,8 +9,9 @@ extension FederationService {
     }
 
     /// Stores a person, or replaces what is known of them. Their API id follows from the name.
-    /// - post: the outbox entry of a post that mentions the actor, who was unknown when it was written. The same
-    ///   transaction sends the post to them, too: otherwise, they would never get it if this server died in between.
+    /// - Parameter post: the outbox entry of a post that mentions the actor, who was unknown when it was written. The
+    ///   same transaction sends the post to them, too: otherwise, they would never get it if this server died in
+    ///   between.
     package func remember(_ person: RemotePerson, resending post: OutboxEntry? = nil) async throws {
         for attempt in 0..<8 {
             var transaction = BlogTransaction(federating: .nothing)
@@ -38,7 +39,7 @@ extension FederationService {
 
     /// Adds the steps that store a person. The tuple keeps its id, which tells since when the actor's instance has been
     /// known.
-    /// - isLinked: whether a follow links the person to a local user. Then the tuple needs no lease.
+    /// - Parameter isLinked: whether a follow links the person to a local user. Then the tuple needs no lease.
     /// - Returns: the tuple that is replaced; nil if the person is new.
     @discardableResult
     func steps(
@@ -63,7 +64,7 @@ extension FederationService {
 
     /// Forgets the person who had a name before somebody else at that instance got it. The new owner must not take over
     /// the follows and posts, and two people with one name would keep the sender waiting.
-    /// - id: the id of the new owner.
+    /// - Parameter id: the id of the new owner.
     private func forgetFormerOwner(of name: String, now id: String) async throws {
         let page = Page(limit: 10)
         let found = try await server.readAll(

@@ -31,7 +31,7 @@ struct HostRules: Sendable {
     // MARK: - Reading
 
     /// The rule for an instance: its own, or else that of the nearest domain above it.
-    /// - host: in lower case. It may have a port.
+    /// - Parameter host: in lower case. It may have a port.
     func rule(for host: some StringProtocol) -> HostRule? {
         guard !all.isEmpty else { return nil }
         var domain = host.prefix { $0 != ":" }
@@ -43,7 +43,7 @@ struct HostRules: Sendable {
     }
 
     /// Whether a rule blocks an instance, or a person by their full name.
-    /// - name: in lower case.
+    /// - Parameter name: in lower case.
     func blocks(_ name: String) -> Bool {
         guard !all.isEmpty else { return false }
         let domain = Self.domain(of: name)
@@ -56,7 +56,7 @@ struct HostRules: Sendable {
     func blocks(_ person: RemotePerson) -> Bool { blocks(person.host) || blocks(person.name.lowercased()) }
 
     /// Whether an instance is on the allowlist.
-    /// - name: as for `blocks`.
+    /// - Parameter name: as for `blocks`.
     func allows(_ name: String) -> Bool { rule(for: Self.domain(of: name))?.kind == .allow }
 
     /// The host in a full name, or the whole text if it is a host.

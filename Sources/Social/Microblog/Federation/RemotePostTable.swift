@@ -51,7 +51,7 @@ struct RemotePostTable: Sendable {
 
     func post(uri: String) -> UInt64? { posts[Self.hash(uri)] }
 
-    /// - address: that of the post itself, or of its page.
+    /// - Parameter address: that of the post itself, or of its page.
     func post(at address: String) -> UInt64? {
         let hash = Self.hash(address)
         return posts[hash] ?? pages[hash]
@@ -74,7 +74,7 @@ struct RemotePostTable: Sendable {
     /// The ids of the oldest posts above an id.
     func oldest(_ limit: Int, above id: UInt64) -> [UInt64] { rows.oldest(limit, above: id) }
 
-    /// - bytes: the size of the post's encoded tuple.
+    /// - Parameter bytes: the size of the post's encoded tuple.
     mutating func add(_ post: UInt64, _ origin: RemoteOrigin, bytes: Int) {
         remove(post)
         // A post may name any page, but only a page on its own host is trusted.

@@ -17,14 +17,14 @@ extension Microblog {
 
     /// Imports data from another service or an earlier account. Posts keep their times, and nobody is notified of them. Existing data stays
     /// unchanged, so a second import adds nothing twice and continues where the first one ended.
-    /// - progress: called with the number of finished entries and the number of all.
+    /// - Parameter progress: called with the number of finished entries and the number of all.
     package func importData(
         _ export: AccountExport, as user: SignedInUser, progress: @Sendable (Int, Int) -> Void = { _, _ in }
     ) async throws -> AccountImport {
         try await importData(export, from: nil, as: user, progress: progress)
     }
 
-    /// - archive: has the pictures; nil to import only their descriptions.
+    /// - Parameter archive: has the pictures; nil to import only their descriptions.
     package func importData(
         _ export: AccountExport, from archive: (any ImportedPictures)?, as user: SignedInUser,
         progress: @Sendable (Int, Int) -> Void
@@ -99,7 +99,7 @@ extension Microblog {
         index.read { $0.facts.edits(by: name) }.map { (TupleID($0.post), $0.message) }
     }
 
-    /// - then: called for one result after the other.
+    /// - Parameter then: called for one result after the other.
     private func each<Item: Sendable, Result: Sendable>(
         _ items: [Item], _ body: @escaping @Sendable (Item) async throws -> Result, then: (Result) -> Void
     ) async throws {
@@ -145,7 +145,7 @@ extension Microblog {
         return draft
     }
 
-    /// - write: called again without the parent post, if that post is gone or hidden from the user.
+    /// - Parameter write: called again without the parent post, if that post is gone or hidden from the user.
     private func answering<Done>(_ draft: Draft, _ write: (Draft) async throws -> Done) async throws -> Done {
         do {
             return try await write(draft)

@@ -8,7 +8,7 @@ package protocol ImportedPictures: Sendable {
     /// The size of those pictures that the archive contains.
     func byteCount(of pictures: [AccountExport.Picture]) -> Int
 
-    /// - path: a path from the `AccountExport`.
+    /// - Parameter path: a path from the `AccountExport`.
     func picture(_ path: String) throws(BlogError) -> TemporaryFile
 }
 

@@ -10,7 +10,7 @@ package enum ShortenedText {
         return links.allSatisfy({ $0.hasPrefix("http") }) ? (message[..<end], links) : nil
     }
 
-    /// - message: the text of a post here. Long posts are split, and this is the first part.
+    /// - Parameter message: the text of a post here. Long posts are split, and this is the first part.
     static func isBeginning(_ beginning: String, of message: String) -> Bool {
         let isPart = message.hasPrefix("(1/")
         let (signs, whole) = (

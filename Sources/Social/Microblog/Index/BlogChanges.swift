@@ -6,7 +6,7 @@ package enum BlogChange: Sendable {
     case posted(Post)
     case changed(Post)
     /// A post or boost was removed.
-    /// - readers: the users who could see it; nil: everybody.
+    /// - Parameter readers: the users who could see it; nil: everybody.
     case removed(TupleID, by: AccountName, readers: Set<AccountName>?)
     case fact(Fact, id: TupleID)
     /// These posts got a preview of their link.

@@ -50,7 +50,7 @@ extension BlogIndex.State {
         facts.add(fact, id, by: person) { numbers[$0] }
     }
 
-    /// - author: the post's author as the tuple claims.
+    /// - Parameter author: the post's author as the tuple claims.
     private mutating func mark(
         _ post: UInt64, _ kind: MarkTable.Kind, _ id: UInt64, by name: AccountName, of author: AccountName,
         isPresent: Bool

@@ -37,7 +37,7 @@ extension BlogIndex.State {
             id: item.id, kind: item.kind, from: people[Int(item.from)].name, post: item.post, pollEnd: item.pollEnd)
     }
 
-    /// - kind: removes only the notification of this kind that comes from the tuple; nil: all.
+    /// - Parameter kind: removes only the notification of this kind that comes from the tuple; nil: all.
     mutating func retract(_ name: AccountName, _ id: UInt64, only kind: BlogIndex.Notification.Kind? = nil) {
         guard let person = numbers[name].map(Int.init) else { return }
         var place = people[person].notifications.place(of: id)

@@ -130,7 +130,7 @@ extension Dictionary where Value == UInt64 {
 
 extension BlogIndex.State {
     /// Returns a test whether the user wants a post or boost from the user who wrote or boosted it; nil if the user wants all.
-    /// - atHome: whether exclusive lists count. They do not for the timeline of a list.
+    /// - Parameter atHome: whether exclusive lists count. They do not for the timeline of a list.
     func passesFollowOptions(of name: AccountName, atHome: Bool) -> ((UInt64) -> Bool)? {
         guard let personal = personal[name] else { return nil }
         let (followOptions, listedAlone) = (personal.followOptions, atHome ? personal.listedAlone : [])

@@ -16,7 +16,7 @@ extension BlogIndex.State {
     }
 
     /// Whether a reader may see an image without a signature: it is on the owner's profile, or in a post by the owner that the reader may see.
-    /// - reader: nil for a visitor who is not signed in.
+    /// - Parameter reader: nil for a visitor who is not signed in.
     func isShown(picture image: UInt64, of owner: AccountName, to reader: AccountName?) -> Bool {
         if isOnProfile(picture: image, of: owner) { return true }
         guard let posts = picturedPosts[owner]?[image] else { return false }
@@ -65,7 +65,7 @@ extension BlogIndex.State {
         return shown(image, record, of: owner, signedFor: .moderators)
     }
 
-    /// - readers: nil if the address needs no signature.
+    /// - Parameter readers: nil if the address needs no signature.
     private func shown(
         _ image: AttachedPicture, _ record: PictureRecord?, of owner: AccountName, signedFor readers: PictureReaders?
     ) -> ShownPicture {

@@ -6,7 +6,7 @@ extension BlogIndex.State {
     /// Everything that the author says about a post; nil if that is nothing. The other functions are faster.
     func claims(of id: UInt64) -> BlogIndex.PostMetadata? { posts[id].flatMap { claims(of: id, by: $0.author) } }
 
-    /// - author: the number of the post's author.
+    /// - Parameter author: the number of the post's author.
     func claims(of id: UInt64, by author: Int32) -> BlogIndex.PostMetadata? {
         var (claims, isBlank) = (BlogIndex.PostMetadata(), true)
         marks.forEachClaim(by: author, on: id) { claim, value in

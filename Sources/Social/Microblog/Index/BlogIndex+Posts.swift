@@ -3,7 +3,7 @@ import TupleSpace
 
 /// Posts that come, change and go.
 extension BlogIndex.State {
-    /// - post: nil if the tuple is not a post. An update may have turned a post's tuple into something else.
+    /// - Parameter post: nil if the tuple is not a post. An update may have turned a post's tuple into something else.
     mutating func change(_ post: Post?, _ event: Event, isPresent: Bool) -> BlogChange? {
         let id = post?.id ?? event.tuple.id
         let key = id.rawValue

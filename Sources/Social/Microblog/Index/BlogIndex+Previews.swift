@@ -42,7 +42,7 @@ extension BlogIndex.State {
     }
 
     /// The card with its picture.
-    /// - id: the id of the card's tuple.
+    /// - Parameter id: the id of the card's tuple.
     func shown(_ card: PreviewCard, _ id: UInt64) -> PreviewCard {
         guard let record = media.records[id] else { return card }
         var shown = card

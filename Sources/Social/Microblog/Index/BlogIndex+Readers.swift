@@ -173,7 +173,7 @@ extension BlogIndex.State {
     }
 
     /// Returns a test whether a reader sees a user in a list of people: the account exists, and neither blocks the other.
-    /// - withBlocked: whether the reader sees also people whom they block themselves.
+    /// - Parameter withBlocked: whether the reader sees also people whom they block themselves.
     func isSeen(by reader: AccountName?, withBlocked: Bool = false) -> (AccountName) -> Bool {
         let person = reader.flatMap { numbers[$0] }.map(Int.init)
         return { name in

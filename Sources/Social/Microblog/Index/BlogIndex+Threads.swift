@@ -105,7 +105,7 @@ extension BlogIndex.State {
     }
 
     /// A post and the nearest posts below it that are listed.
-    /// - most: the number of replies that may still be examined for the whole page.
+    /// - Parameter most: the number of replies that may still be examined for the whole page.
     /// - Returns: also those of the posts that have further replies.
     private func branch(
         from root: UInt64, upTo room: Int, lookingAt most: inout Int, _ isListed: (UInt64) -> Bool

@@ -3,7 +3,7 @@ import TupleSpace
 /// The timelines, as ids of posts and boosts.
 extension BlogIndex.State {
     /// The home timeline: posts and boosts by the user and by followed users, and posts in followed topics.
-    /// - withRepeats: whether to include boosts of posts that came not long before.
+    /// - Parameter withRepeats: whether to include boosts of posts that came not long before.
     func home(of name: AccountName, withRepeats: Bool, _ page: StatusPage) -> PageIDs {
         guard let person = person(name) else { return page.merge([]) }
         let tests = HomeTests(
@@ -127,7 +127,7 @@ extension BlogIndex.State {
         posts(under: topic, with: PostConditions(), for: name, page)
     }
 
-    /// - topic: nil for all topics.
+    /// - Parameter topic: nil for all topics.
     func posts(
         under topic: String?, with conditions: PostConditions, for name: AccountName?, _ page: StatusPage
     ) -> PageIDs {
@@ -148,7 +148,7 @@ extension BlogIndex.State {
 
     private func hasImages(_ id: UInt64) -> Bool { !(details(of: id)?.images.isEmpty ?? true) }
 
-    /// - topic: returns posts in this topic; nil: in all topics.
+    /// - Parameter topic: returns posts in this topic; nil: in all topics.
     func posts(
         by author: AccountName, without: Set<Kind> = [], under topic: String? = nil, for reader: AccountName?,
         _ page: StatusPage

@@ -3,7 +3,7 @@ import TupleSpace
 /// Topics with limited access, and which posts they show. All spellings of a topic (`Spelling`) are one topic, for writers and readers. Readers
 /// also find posts there that only contain the topic as a `#word`.
 extension BlogIndex.State {
-    /// - id: the id of the tuple that states the right.
+    /// - Parameter id: the id of the tuple that states the right.
     mutating func changeRights(by id: UInt64, _ fields: [String], isPresent: Bool) {
         guard let (key, wasPrivate) = topicRights.change(fields, id, isPresent: isPresent) else { return }
         if isPrivate(topic: key) != wasPrivate { count(postsUnder: key, asClosed: !wasPrivate) }

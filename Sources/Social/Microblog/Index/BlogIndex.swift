@@ -114,7 +114,7 @@ package final class BlogIndex: Sendable {
     let progress = IndexProgress()
     let news = BlogChanges()
 
-    /// - blobs: the store that is told which blobs the pictures refer to.
+    /// - Parameter blobs: the store that is told which blobs the pictures refer to.
     package init(blobs: any BlobStore = BlobsInMemory(), clock: ClusterClock = ClusterClock()) {
         (self.blobs, self.clock) = (blobs, clock)
         state = Mutex(State(clock: clock))
@@ -144,7 +144,7 @@ package final class BlogIndex: Sendable {
     }
 
     /// Replaces the index by one that was built separately.
-    /// - isComplete: whether the new index was built from everything that the cluster had.
+    /// - Parameter isComplete: whether the new index was built from everything that the cluster had.
     func adopt(_ new: State, isComplete: Bool) {
         var new = new
         _ = new.media.takeChanges()

@@ -139,7 +139,7 @@ struct FactTable: Sendable {
     }
 
     /// Adds the fact that a post replies to another one.
-    /// - author: the number of the parent post's author, as the tuple claims.
+    /// - Parameter author: the number of the parent post's author, as the tuple claims.
     mutating func add(reply id: UInt64, in post: UInt64, by person: Int32, to parent: UInt64, author: Int32) {
         replies[id] = Reply(post: post, parent: parent, by: person, author: author)
     }
@@ -148,7 +148,7 @@ struct FactTable: Sendable {
     func number(ofDetailsIn id: UInt64) -> Int32? { details[id]?.details }
 
     /// Adds details that are the same as others.
-    /// - number: of these others.
+    /// - Parameter number: of these others.
     mutating func add(detailsLike number: Int32, _ id: UInt64, of post: UInt64, by person: Int32) {
         allDetails.use(number)
         details[id] = Details(post: post, by: person, details: number)

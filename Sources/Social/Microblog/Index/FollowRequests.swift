@@ -53,7 +53,7 @@ struct FollowRequests: Sendable {
     }
 
     /// The id of the tuple since which a follow counts.
-    /// - follow: the id of the follow.
+    /// - Parameter follow: the id of the follow.
     fileprivate func beginning(_ pair: Pair, _ follow: UInt64) -> UInt64 {
         guard let start = start(of: pair.followed), follow > start else { return follow }
         var agreement: UInt64?
@@ -70,7 +70,7 @@ struct FollowRequests: Sendable {
     ///
     /// A program can change what an old tuple of its user says, or hold one back and return it. Otherwise, its user
     /// could follow without approval.
-    /// - old: what the tuple said until now; nil if it was not there.
+    /// - Parameter old: what the tuple said until now; nil if it was not there.
     mutating func mustRenew(_ fact: Fact, insteadOf old: Fact?, _ event: Event) -> Bool {
         guard case .follow = fact, event.kind != .write, fact != old else { return false }
         inOldTuples.insert(event.tuple.id.rawValue)
@@ -116,7 +116,7 @@ extension BlogIndex.State {
     }
 
     /// Puts a follow among those that count, or among those that wait.
-    /// - latest: the latest tuple that states the follow; nil if there is none.
+    /// - Parameter latest: the latest tuple that states the follow; nil if there is none.
     private mutating func settle(_ pair: FollowRequests.Pair, _ latest: UInt64?, isNews: Bool = false) {
         let limit = requests.limit(pair)
         var counting = latest.flatMap { $0 < limit ? $0 : nil }

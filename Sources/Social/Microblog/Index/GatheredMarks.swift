@@ -49,7 +49,7 @@ struct GatheredMarks {
     }
 
     /// Fills `sorted` by a counting sort, which keeps the order of each person's marks. Marks without a person come first.
-    /// - person: not a key path, which Swift would look up for each mark.
+    /// - Parameter person: not a key path, which Swift would look up for each mark.
     private mutating func sort(among people: Int, by person: (Mark) -> Int32?) {
         var starts = ContiguousArray<Int>(repeating: 0, count: people + 2)
         for mark in marks { starts[Int(person(mark) ?? -1) + 2] += 1 }

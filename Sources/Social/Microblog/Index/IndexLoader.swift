@@ -39,7 +39,7 @@ struct IndexLoader {
         _ = state.apply(Event(position: start, kind: .write, space: space, tuple: stored, caller: ""))
     }
 
-    /// - now: polls that have ended by this time are not news. Nil if the time is not known.
+    /// - Parameter now: polls that have ended by this time are not news. Nil if the time is not known.
     mutating func finish(at now: UInt64?) -> BlogIndex.State {
         gathered.move(to: &state)
         if let now { state.endPolls(upTo: now) }

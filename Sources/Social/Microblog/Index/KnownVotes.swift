@@ -14,7 +14,7 @@ final class KnownVotes: Sendable {
 
     private let entries = Mutex<[UInt64: Entry]>([:])
 
-    /// - count: counts all votes, which is slow.
+    /// - Parameter count: counts all votes, which is slow.
     func results(of poll: Poll, in post: UInt64, by author: AccountName?, _ count: () -> PollResults) -> PollResults {
         if let known = entries.withLock({ $0[post] }), known.poll == poll, known.author == author {
             return known.results

@@ -54,7 +54,7 @@ struct LimitedTable: Sendable {
     }
 
     /// The posts in a topic that everybody who may read the topic may read.
-    /// - key: the key of the topic.
+    /// - Parameter key: the key of the topic.
     func open(inTopic key: String) -> [UInt64] {
         var found: [UInt64] = []
         rows.forEach { id, row in

@@ -161,7 +161,7 @@ struct MarkTable: Sendable {
     }
 
     /// Calls `visit` with the replies to a post, as their authors claim, until it returns false.
-    /// - below: only replies with lower ids.
+    /// - Parameter below: only replies with lower ids.
     func forEachAnswer(to post: UInt64, below: UInt64? = nil, newestFirst: Bool, _ visit: (UInt64) -> Bool) {
         let tag = Self.tag(.answer, by: 0)
         forEach(from: tag, to: tag, of: post, below: below, newestFirst: newestFirst) { visit($0.id) }
@@ -170,7 +170,7 @@ struct MarkTable: Sendable {
     // MARK: - Claims
 
     /// The tuple with a person's claim about a post.
-    /// - claim: any but `edit`, because there may be several edits.
+    /// - Parameter claim: any but `edit`, because there may be several edits.
     func value(of claim: Claim, by person: Int32, on post: UInt64) -> UInt64? {
         rows[.init(id: post, tag: Self.tag(claim, by: person), tuple: 0)]?.id
     }

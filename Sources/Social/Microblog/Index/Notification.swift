@@ -38,7 +38,7 @@ extension BlogIndex {
         package var sharedID: UInt64 { kind == .mention ? post ?? id : id }
 
         /// The key of the notification's group: its kind, post and day (UTC). The day comes from the id, because a group must not change later.
-        /// - kinds: the kinds to group.
+        /// - Parameter kinds: the kinds to group.
         package func groupKey(together kinds: Set<Kind> = Kind.grouped) -> String {
             guard kinds.contains(kind), Kind.grouped.contains(kind) else { return "ungrouped-\(id)" }
             return "\(kind.rawValue)-\(post.map { "\($0)-" } ?? "")\(TupleID(id).milliseconds / BlogIndex.State.day)"
@@ -51,8 +51,8 @@ extension BlogIndex {
         package var members: [Notification]
 
         /// A page of groups, the one with the newest notification first.
-        /// - notifications: those from the beginning of the page on. The page ends at the first one whose group does
-        ///   not fit.
+        /// - Parameter notifications: those from the beginning of the page on. The page ends at the first one whose
+        ///   group does not fit.
         static func page(
             _ notifications: some Sequence<Notification>, limit: Int, together kinds: Set<Notification.Kind>
         ) -> [NotificationGroup] {

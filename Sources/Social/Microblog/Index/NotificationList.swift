@@ -61,7 +61,7 @@ struct NotificationList: RandomAccessCollection, Sendable {
     }
 
     /// Whether at least this many notifications have higher ids.
-    /// - number: above 0.
+    /// - Parameter number: above 0.
     func has(_ number: Int, newerThan id: UInt64) -> Bool { count >= number && rows[rows.count - number].id.value > id }
 
     func hasMention(_ id: UInt64) -> Bool {

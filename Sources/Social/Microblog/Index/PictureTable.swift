@@ -15,7 +15,7 @@ struct PictureTable: Sendable {
     /// Changes that the blob store has not heard of yet.
     private var changes: [BlobReferences] = []
 
-    /// - record: nil if the picture is gone. Repeated calls change nothing.
+    /// - Parameter record: nil if the picture is gone. Repeated calls change nothing.
     mutating func set(_ id: UInt64, _ record: PictureRecord?) {
         if let former = records[id] {
             usage[former.owner]? -= former

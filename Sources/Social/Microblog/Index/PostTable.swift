@@ -77,7 +77,7 @@ struct TopicTable: Sendable {
     func contains(_ id: UInt64, under name: String) -> Bool { self[name]?.posts.contains(id) ?? false }
 
     /// The numbers of all topics that list a post.
-    /// - topic: the number of the topic that it was posted to.
+    /// - Parameter topic: the number of the topic that it was posted to.
     func numbers(of id: UInt64, postedTo topic: Int32) -> [Int32] { [topic] + words(of: id).map(\.topic) }
 
     private func words(of id: UInt64) -> [Word] {
@@ -105,7 +105,7 @@ struct TopicTable: Sendable {
         return number
     }
 
-    /// - number: the topic's number, as returned for an earlier post that it still has.
+    /// - Parameter number: the topic's number, as returned for an earlier post that it still has.
     mutating func insert(_ id: UInt64, at number: Int32) { topics[Int(number)].posts.insert(id) }
 
     mutating func insert(_ id: UInt64, underWord name: String) {

@@ -11,7 +11,7 @@ struct RepeatedFacts: Sendable {
         private var name: AccountName
         private var what: String
 
-        /// - what: the other person or the topic.
+        /// - Parameter what: the other person or the topic.
         init(_ kind: Kind, by name: AccountName, _ what: String) {
             (self.kind, self.name, self.what) = (kind, name, what)
         }
@@ -23,7 +23,7 @@ struct RepeatedFacts: Sendable {
     var isEmpty: Bool { tuples.isEmpty }
 
     /// Notes a tuple that was written or removed.
-    /// - former: the tuple that the caller has for this fact.
+    /// - Parameter former: the tuple that the caller has for this fact.
     /// - Returns: the latest tuple that states the fact now; nil if there is none.
     mutating func change(_ key: Key, _ id: UInt64, isPresent: Bool, former: UInt64?) -> UInt64? {
         if isPresent {

@@ -14,7 +14,7 @@ struct SharedValues<Value: Hashable & Sendable>: Sendable {
     private var numbers: [Value: Int32] = [:]
 
     /// Call `remove` when the value is no longer needed.
-    /// - isCommon: whether other posts are likely to have the same value.
+    /// - Parameter isCommon: whether other posts are likely to have the same value.
     mutating func add(_ value: Value, isCommon: Bool = true) -> Int32 {
         if isCommon, let known = numbers[value] {
             entries[Int(known)].uses += 1

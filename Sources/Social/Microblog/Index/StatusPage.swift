@@ -29,7 +29,7 @@ package struct StatusPage: Equatable, Sendable {
     }
 
     /// The part of a complete list that is on this page.
-    /// - all: the list, newest first.
+    /// - Parameter all: the list, newest first.
     package func part<Item>(of all: [Item], _ id: (Item) -> TupleID) -> [Item] {
         let within = all.filter { contains(id($0)) }
         return Array(minID == nil ? within.prefix(limit) : within.suffix(limit))

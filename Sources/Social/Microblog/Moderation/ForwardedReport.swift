@@ -63,7 +63,7 @@ extension ModerationService {
     }
 
     /// The content of an `OutboxEntry` with the action `report`.
-    /// - id: the outbox entry's object.
+    /// - Parameter id: the outbox entry's object.
     package func forwardedReport(_ id: UInt64) async throws -> ForwardedReport? {
         let page = Page(only: TupleID(id))
         return try await server.readAll(

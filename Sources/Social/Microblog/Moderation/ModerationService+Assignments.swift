@@ -54,7 +54,7 @@ extension ModerationService {
     }
 
     /// All reports that the user may resolve, the newest first.
-    /// - isResolved: whether to return those that were resolved a moment ago, and can still be opened again. They have their former ids.
+    /// - Parameter isResolved: whether to return those that were resolved a moment ago, and can still be opened again. They have their former ids.
     package func allReports(isResolved: Bool, for user: SignedInUser) async throws -> [Report] {
         guard user.role >= .moderator else { throw BlogError.needs(.moderator) }
         let arity = isResolved ? 6 : 5

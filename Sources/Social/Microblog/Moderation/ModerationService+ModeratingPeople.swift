@@ -42,7 +42,7 @@ extension ModerationService {
     private static let postsAtOnce = 16
 
     /// Permanently deletes all posts of a user.
-    /// - duration: the time after which it stops. Call it again to continue.
+    /// - Parameter duration: the time after which it stops. Call it again to continue.
     /// - Returns: the number of deleted posts, and whether none are left.
     package func deletePosts(
         of name: AccountName, by user: SignedInUser, within duration: Duration = .seconds(15)
@@ -71,7 +71,7 @@ extension ModerationService {
         return result
     }
 
-    /// - next: returns some of the posts that are left.
+    /// - Parameter next: returns some of the posts that are left.
     private func deleteAll(
         by user: SignedInUser, within duration: Duration, _ next: (BlogIndex.State) -> [UInt64]
     ) async throws -> (count: Int, isAll: Bool) {

@@ -85,7 +85,7 @@ extension ModerationService {
     }
 
     /// The reported posts as they were when somebody reported them.
-    /// - reports: reports about one person, which the caller may read.
+    /// - Parameter reports: reports about one person, which the caller may read.
     package func reportedPosts(in reports: [Report]) async throws -> [ReportedStatus] {
         guard let name = reports.first?.name else { return [] }
         let copies = try await copies(ReportedPost.template(about: name)).filter { copy in
@@ -119,7 +119,7 @@ extension ModerationService {
     }
 
     /// Writes nothing if copies and reports belong together.
-    /// - now: milliseconds since 1970.
+    /// - Parameter now: milliseconds since 1970.
     func pruneReports(at now: UInt64) async throws {
         let copies = Dictionary(grouping: try await copies(ReportedPost.template()), by: \.reporter)
         let reports = Dictionary(grouping: try await reports(), by: \.reporter)

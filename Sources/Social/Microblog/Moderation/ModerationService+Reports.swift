@@ -3,8 +3,8 @@ import TupleSpace
 
 extension ModerationService {
     /// Reports a user to the moderators. There is one open report for each reporter, person and post: a second one is merged with the first.
-    /// - isForwarded: whether to forward the report to the moderators of a remote user's instance. They do not learn
-    ///   who reported this.
+    /// - Parameter isForwarded: whether to forward the report to the moderators of a remote user's instance. They do
+    ///   not learn who reported this.
     package func report(
         _ name: AccountName, _ posts: [TupleID], category: String, comment: String, isForwarded: Bool = false,
         as user: SignedInUser
@@ -167,7 +167,7 @@ extension ModerationService {
     }
 
     /// Suspends an account, and resolves all reports about it that the user may resolve.
-    /// - reason: the text that the suspended user reads when they try to sign in.
+    /// - Parameter reason: the text that the suspended user reads when they try to sign in.
     package func suspend(_ name: AccountName, by user: SignedInUser, reason: String = "") async throws -> Account {
         let name = accounts.account(named: name)?.name ?? name
         let mayResolve = handlesReports(about: name, user.account)
@@ -202,7 +202,7 @@ extension ModerationService {
     private static let isResolvedForGood = BlogError(
         .notFound, "This report was resolved more than five minutes ago, or is already open again.")
 
-    /// - id: the report's id before it was resolved.
+    /// - Parameter id: the report's id before it was resolved.
     package func reopen(report id: TupleID, by user: SignedInUser) async throws {
         try await reopen(Template(Array(repeating: .any, count: 5) + [.literal(.id(id.rawValue))]), by: user)
     }

@@ -47,7 +47,7 @@ package struct NotificationNumbers: Sendable {
     }
 
     /// The id of the notification that an app means; nil if there is none with this number.
-    /// - number: a number, or an id from an earlier release.
+    /// - Parameter number: a number, or an id from an earlier release.
     package func id(of number: UInt64) -> UInt64? {
         number > Self.highest ? number : entries.first { $0.number == number }?.id
     }

@@ -23,7 +23,7 @@ extension NotificationService {
 
     /// Whether a post looks different to this reader than to others: they wrote it, marked it, voted in its poll, have
     /// filters or muted threads, or only they or only others can see the parent post. Posts that quote always do.
-    /// - id: the id of a post or a boost.
+    /// - Parameter id: the id of a post or a boost.
     package func hasOwnView(of id: TupleID, _ reader: AccountName) -> Bool {
         index.read { state in
             let post = state.boosts[id.rawValue]?.post ?? id.rawValue

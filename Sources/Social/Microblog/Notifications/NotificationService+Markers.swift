@@ -14,7 +14,7 @@ extension NotificationService {
         try await setMarker(timeline, to: last, as: user) { try await database.catchUp(.local) }
     }
 
-    /// - rest: runs between two attempts.
+    /// - Parameter rest: runs between two attempts.
     func setMarker(
         _ timeline: Marker.Timeline, to last: UInt64, as user: SignedInUser, _ rest: () async throws -> Void
     ) async throws -> Marker {

@@ -39,7 +39,7 @@ extension NotificationService {
         return requests
     }
 
-    /// - isHeard: true to show all notifications about these people, past and future. False to dismiss those that were held back so far.
+    /// - Parameter isHeard: true to show all notifications about these people, past and future. False to dismiss those that were held back so far.
     package func answerRequests(of accounts: [TupleID], isHeard: Bool, as user: SignedInUser) async throws {
         let requests = try await notificationRequests(of: user).filter { accounts.contains($0.account.id) }
         guard !requests.isEmpty else { throw BlogError(.notFound, "There is no such request.") }

@@ -75,7 +75,7 @@ extension NotificationService {
     /// The maximum number of people who are named with a group.
     private static let namedPerGroup = 8
 
-    /// - kinds: the kinds that are grouped. Any other notification is alone in its group.
+    /// - Parameter kinds: the kinds that are grouped. Any other notification is alone in its group.
     /// - Returns: also the ids at which the pages before and after this one begin.
     package func notificationGroups(
         of user: SignedInUser, only selection: BlogIndex.NotificationSelection,
@@ -163,7 +163,7 @@ extension NotificationService {
     }
 
     /// The number of notifications since the user last looked on any device, up to a limit. It includes those that filters hide.
-    /// - kinds: the kinds of which a group counts as one; nil to count each notification.
+    /// - Parameter kinds: the kinds of which a group counts as one; nil to count each notification.
     package func unreadNotifications(
         of user: SignedInUser, only selection: BlogIndex.NotificationSelection,
         together kinds: Set<BlogIndex.Notification.Kind>? = nil, upTo limit: Int
@@ -192,7 +192,7 @@ extension NotificationService {
 
     // MARK: - Clearing
 
-    /// - last: the last notification to clear; nil for all.
+    /// - Parameter last: the last notification to clear; nil for all.
     /// - Returns: the last notification that was cleared before. Pass it as `last` to undo this.
     @discardableResult
     package func clearNotifications(of user: SignedInUser, upTo last: UInt64? = nil) async throws -> UInt64 {
@@ -209,7 +209,7 @@ extension NotificationService {
         return former
     }
 
-    /// - id: may be rounded: see `notice(near:for:)`.
+    /// - Parameter id: may be rounded: see `notice(near:for:)`.
     package func dismissNotification(_ id: UInt64, of user: SignedInUser) async throws {
         let known = index.read { state in
             let person = state.person(user.name)

@@ -36,7 +36,7 @@ extension NotificationService {
     /// account is notified.
     ///
     /// The limit drops the oldest. Few people sign out before they delete an app, and apps that are still in use subscribe again now and then.
-    /// - all: the newest first.
+    /// - Parameter all: the newest first.
     private static func latest(_ all: [StoredSubscription]) -> [StoredSubscription] {
         var found: [StoredSubscription] = []
         for (id, new) in all where found.count < BlogLimits.pushSubscriptions {
@@ -85,7 +85,7 @@ extension NotificationService {
     }
 
     /// The work of sending a notification to the device of a subscription for the first time.
-    /// - notification: its `sharedID`.
+    /// - Parameter notification: its `sharedID`.
     package func claim(toPush notification: UInt64, to subscription: TupleID) -> Claim {
         Claim(
             [.string("push"), .id(subscription.rawValue), .id(notification)], in: BlogSpaces.settings, of: database)

@@ -55,7 +55,7 @@ package struct PostponedPush: Hashable, Sendable {
         return Template([.literal(kind), .any, .any, .any, .any, due])
     }
 
-    /// - name: nil for those of all users.
+    /// - Parameter name: nil for those of all users.
     static func template(of name: AccountName?) -> Template {
         Template([.literal(kind), name.map { .literal(.name($0)) } ?? .any, .any, .any, .any, .any])
     }

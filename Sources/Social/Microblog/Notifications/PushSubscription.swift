@@ -69,7 +69,7 @@ package struct PushSubscription: Equatable, Sendable {
 
 extension BlogIndex.State {
     /// The subscriptions that devices left when they signed in earlier. They have no effect, but would count again once the latest one has ended.
-    /// - isEnding: whether a subscription ends now.
+    /// - Parameter isEnding: whether a subscription ends now.
     func formerPush(of name: AccountName, _ isEnding: (TupleID, PushSubscription) -> Bool) -> [TupleID] {
         let all = (person(name)?.records[.push] ?? [:]).compactMap { id, record in
             PushSubscription(record).map { (id: TupleID(id), subscription: $0) }

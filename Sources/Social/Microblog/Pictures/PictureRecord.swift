@@ -56,7 +56,7 @@ package struct PictureRecord: Equatable, Sendable {
 
     static let template = Template(Array(repeating: .any, count: 6))
 
-    /// - content: the last field; nil to use `files`.
+    /// - Parameter content: the last field; nil to use `files`.
     func fields(_ content: Value? = nil) -> [Value] {
         [
             .name(owner), .string(type), .string(description), .int(Int64(width)), .int(Int64(height)),

@@ -65,7 +65,7 @@ extension PictureService {
     }
 
     /// Makes pictures permanent before something is written that shows them. If this server crashes in between, the post still has its pictures.
-    /// - write: must include `steps(toShow:by:)` in its transaction.
+    /// - Parameter write: must include `steps(toShow:by:)` in its transaction.
     func holding<Result>(
         _ images: [TupleID], of user: SignedInUser, while write: () async throws -> Result
     ) async throws -> Result {

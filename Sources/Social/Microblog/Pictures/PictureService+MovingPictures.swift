@@ -47,7 +47,7 @@ extension PictureService {
     }
 
     /// Replaces the tuple of a picture, which keeps its id and lease.
-    /// - old: all fields of the tuple. It is found by them, so a picture that is changed at this moment stays as it is. An equal tuple may be replaced
+    /// - Parameter old: all fields of the tuple. It is found by them, so a picture that is changed at this moment stays as it is. An equal tuple may be replaced
     ///   instead.
     func replace(_ old: [Value], by record: PictureRecord) async throws {
         let former = Transaction.Guard.read(space: BlogSpaces.media, .init(exactly: old))

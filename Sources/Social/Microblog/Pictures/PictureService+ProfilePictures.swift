@@ -10,7 +10,8 @@ extension PictureService {
 
     private var claim: Claim { Claim([.string("portraits")], in: BlogSpaces.settings, of: database) }
 
-    /// - pause: the time after which to look again. An earlier release may still be running at another server.
+    /// - Parameter pause: the time after which to look again. An earlier release may still be running at another
+    ///   server.
     func resizeProfilePictures(every pause: Duration = .seconds(3_600)) async {
         var done: Set<UInt64> = []
         while !Task.isCancelled {
@@ -20,7 +21,7 @@ extension PictureService {
         }
     }
 
-    /// - done: pictures that were tried before. Those that cannot be read stay as they are.
+    /// - Parameter done: pictures that were tried before. Those that cannot be read stay as they are.
     func resizeProfilePictures(except done: inout Set<UInt64>) async {
         let large = index.read { $0.largeProfilePictures() }.filter { !done.contains($0.id) }
         let claim = claim

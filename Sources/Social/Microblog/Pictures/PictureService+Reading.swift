@@ -50,7 +50,7 @@ extension PictureService {
         return descriptions
     }
 
-    /// - isSmall: whether to open the small version, if there is one.
+    /// - Parameter isSmall: whether to open the small version, if there is one.
     /// - Returns: nil in the same cases as `findPicture`.
     package func picture(
         _ id: TupleID, isSmall: Bool = false, key: String?, for reader: AccountName?

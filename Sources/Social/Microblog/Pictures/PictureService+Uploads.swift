@@ -115,7 +115,7 @@ extension PictureService {
 }
 
 extension BlogError {
-    /// - formats: the formats that this server reads.
+    /// - Parameter formats: the formats that this server reads.
     package init(
         _ error: PictureError, reading formats: [PictureFormat] = PictureFormat.allCases.filter(\.isShown)
     ) {

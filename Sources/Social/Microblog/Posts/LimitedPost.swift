@@ -36,7 +36,7 @@ struct LimitedPost: Hashable, Sendable {
 }
 
 extension Post {
-    /// - space: the space of the tuple.
+    /// - Parameter space: the space of the tuple.
     init?(_ stored: StoredTuple, in space: String) {
         guard space == BlogSpaces.limited else {
             self.init(stored)

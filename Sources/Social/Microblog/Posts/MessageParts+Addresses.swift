@@ -1,7 +1,7 @@
 /// Finds where addresses end within a sentence.
 extension MessagePart {
     /// The address at the beginning of the text, without the punctuation that belongs to the sentence around it.
-    /// - isEmphasized: whether a `_` stands before the address. A `_` at its end then closes the emphasis.
+    /// - Parameter isEmphasized: whether a `_` stands before the address. A `_` at its end then closes the emphasis.
     static func address(_ text: Substring, isEmphasized: Bool) -> Substring? {
         guard let scheme = ["https://", "http://"].first(where: { hasPrefix($0, text) }) else { return nil }
         let rest = text[text.utf8.index(text.startIndex, offsetBy: scheme.utf8.count)...]

@@ -17,7 +17,7 @@ package enum MessagePart: Equatable, Sendable {
 
 extension MessagePart {
     /// The parts in order. Joined, with their signs, they are the message.
-    /// - limit: the number of bytes that are searched. The rest becomes text: any program may write a megabyte, and every server reads it.
+    /// - Parameter limit: the number of bytes that are searched. The rest becomes text: any program may write a megabyte, and every server reads it.
     package static func parts(of message: String, upTo limit: Int = PostRules.messageBytes) -> [MessagePart] {
         guard mayHaveMore(message) else { return message.isEmpty ? [] : [.text(message[...])] }
         let scalars = message.unicodeScalars
@@ -65,7 +65,7 @@ extension MessagePart {
         return message.withUTF8 { mayHaveMore(UnsafeRawBufferPointer($0)) }
     }
 
-    /// - message: UTF-8.
+    /// - Parameter message: UTF-8.
     static func mayHaveMore(_ message: UnsafeRawBufferPointer) -> Bool {
         guard let start = message.baseAddress else { return false }
         // `memchr` looks at many bytes at a time, so four searches are faster than a loop.

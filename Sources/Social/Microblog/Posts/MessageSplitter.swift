@@ -55,7 +55,7 @@ package struct MessageSplitter: Sendable {
         return pieces
     }
 
-    /// - prefix: the number of ASCII characters that each part needs for its number.
+    /// - Parameter prefix: the number of ASCII characters that each part needs for its number.
     private func parts(of pieces: [Piece], prefix: Int) -> [Range<Int>] {
         var parts: [Range<Int>] = []
         var start = 0

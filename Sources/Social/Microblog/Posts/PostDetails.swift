@@ -27,7 +27,7 @@ package struct PostDetails: Hashable, Sendable {
         application = entries["application"]?.text.flatMap { $0.utf8.count <= 800 ? $0 : nil }
     }
 
-    /// - image: one of the post's images. Otherwise, nothing changes.
+    /// - Parameter image: one of the post's images. Otherwise, nothing changes.
     mutating func describe(_ image: TupleID, _ description: String) {
         for place in images.indices where images[place].id == image { images[place].description = description }
     }

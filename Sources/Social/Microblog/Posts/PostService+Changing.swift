@@ -120,7 +120,7 @@ extension PostService {
         return try await !server.readAll(template, from: post.space, page: Page(only: post.tupleID)).tuples.isEmpty
     }
 
-    /// - steps: done in the same transaction if possible, and before the replacement otherwise.
+    /// - Parameter steps: done in the same transaction if possible, and before the replacement otherwise.
     private func replace(_ post: Post, by new: Post, _ steps: [Transaction.Step], as user: SignedInUser) async throws {
         // The server writes limited posts for their authors.
         let isPlain = new.limited == nil

@@ -10,8 +10,8 @@ extension PostService {
     private var whatIsSaidMilliseconds: UInt64 { undoMilliseconds * 3 / 2 }
 
     /// The author may delete a post, and so may a moderator who may suspend the author. An application deletes only posts of its own user.
-    /// - canUndo: whether the same person may restore the post.
-    /// - isNoted: whether to log this deletion. Pass false if one log entry covers many posts.
+    /// - Parameter canUndo: whether the same person may restore the post.
+    /// - Parameter isNoted: whether to log this deletion. Pass false if one log entry covers many posts.
     /// - Returns: the deleted post.
     @discardableResult
     package func delete(
@@ -178,7 +178,7 @@ extension PostService {
 
 extension Post {
     /// The tuple that keeps a deleted post. It has one more field than a post, so that nothing takes it for one.
-    /// - name: the user who deleted the post.
+    /// - Parameter name: the user who deleted the post.
     fileprivate func deleted(with details: PostDetails, by name: AccountName) -> [Value] {
         var post = self
         post.limited = post.limited ?? LimitedPost(tuple: TupleID(0), details: details)

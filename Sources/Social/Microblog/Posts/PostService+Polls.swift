@@ -3,7 +3,7 @@ import TupleSpace
 
 extension PostService {
     /// Votes in a post's poll. Each user can vote once.
-    /// - choices: the numbers of the chosen options, from 0.
+    /// - Parameter choices: the numbers of the chosen options, from 0.
     /// - Returns: the post as the user sees it after the vote.
     package func vote(_ choices: [Int], in id: TupleID, as user: SignedInUser) async throws -> Status {
         let status = try await timelines.status(id, for: user.name)

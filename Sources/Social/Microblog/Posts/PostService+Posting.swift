@@ -5,13 +5,13 @@ import Localization
 import TupleSpace
 
 extension PostService {
-    /// - key: a second call with the same key posts nothing more.
+    /// - Parameter key: a second call with the same key posts nothing more.
     /// - Returns: the post's id.
     package func post(_ draft: Draft, as user: SignedInUser, key: IdempotencyKey? = nil) async throws -> TupleID {
         try await publish(draft, as: user, key: key).id
     }
 
-    /// - guarded: replaces the check of the user's session.
+    /// - Parameter guarded: replaces the check of the user's session.
     /// - Returns: the post as its author sees it.
     package func publish(
         _ draft: Draft, as user: SignedInUser, key: IdempotencyKey? = nil,

@@ -27,7 +27,7 @@ extension PostService {
     }
 
     /// Checks the post that a draft quotes, and adapts the draft to it.
-    /// - parent: the parent post.
+    /// - Parameter parent: the parent post.
     func checkQuote(in draft: inout Draft, answering parent: Post?, as user: SignedInUser) async throws {
         guard let address = draft.quoted else { return }
         let (id, author, post) = try await quotable(address.post, by: user).original
@@ -86,8 +86,8 @@ extension PostService {
     }
 
     /// Withdraws the user's post from a quote, or shows it there again. The user need not see the quote: its author may have blocked them.
-    /// - quote: the post that quotes the user's post.
-    /// - quoted: the user's post, if the caller names it.
+    /// - Parameter quote: the post that quotes the user's post.
+    /// - Parameter quoted: the user's post, if the caller names it.
     package func withdraw(
         from quote: TupleID, _ isWithdrawn: Bool = true, quoted: TupleID? = nil, as user: SignedInUser
     ) async throws {

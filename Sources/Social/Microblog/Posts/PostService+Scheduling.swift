@@ -3,8 +3,8 @@ import TupleSpace
 
 /// Scheduled posts. Any server that runs at the given time publishes them.
 extension PostService {
-    /// - time: milliseconds since 1970.
-    /// - key: a second call with the same key schedules nothing more.
+    /// - Parameter time: milliseconds since 1970.
+    /// - Parameter key: a second call with the same key schedules nothing more.
     package func schedule(
         _ draft: Draft, at time: UInt64, as user: SignedInUser, key: IdempotencyKey? = nil
     ) async throws -> ScheduledPost {
@@ -77,7 +77,7 @@ extension PostService {
     }
 
     /// Publishes the posts that are due by this server's time and also by the leader's. The two can differ while an older server leads.
-    /// - own: the cluster's time, as far as this server knows it; nil if it does not.
+    /// - Parameter own: the cluster's time, as far as this server knows it; nil if it does not.
     /// - Returns: how long to wait before the next call: a second, or longer if only the leader's time is behind. Asking for that time costs a write.
     func postScheduled(atOwnTime own: UInt64?) async -> Duration {
         guard let own, let first = index.read({ $0.scheduledPosts.due(at: own, limit: 1) }).first,

@@ -7,7 +7,7 @@ package struct PostStore: Sendable {
     package init(store: any TupleStore) { self.store = store }
 
     /// Writes a post in its plain form.
-    /// - key: if given, a repeated call writes nothing more.
+    /// - Parameter key: if given, a repeated call writes nothing more.
     /// - Throws: `PostError` if the post breaks a rule, else the store's `Failure`.
     package func post(
         user: String, topic: String, message: String, key: IdempotencyKey? = nil

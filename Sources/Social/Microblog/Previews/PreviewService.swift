@@ -117,7 +117,7 @@ package struct PreviewService: BlogService {
         }
     }
 
-    /// - now: milliseconds since 1970.
+    /// - Parameter now: milliseconds since 1970.
     func prune(at now: UInt64) async throws {
         let (previews, isOn) = index.read { ($0.previews, $0.makesPreviews) }
         guard isOn else {

@@ -51,13 +51,13 @@ package struct FollowOptions: Equatable, Sendable {
     }
 
     /// The id after which the owner wants notifications of posts; nil if the owner wants none.
-    /// - id: the id of the record's tuple, which is the result unless the wish is older.
+    /// - Parameter id: the id of the record's tuple, which is the result unless the wish is older.
     static func newsSince(_ record: PersonalRecord, _ id: UInt64) -> UInt64? {
         guard let followOptions = FollowOptions(record), followOptions.wantsNews else { return nil }
         return record.values[1].entries?["notify-since"]?.id ?? id
     }
 
-    /// - newsSince: the id after which the owner has wanted notifications of posts; nil: from now on.
+    /// - Parameter newsSince: the id after which the owner has wanted notifications of posts; nil: from now on.
     func record(of other: AccountName, by name: AccountName, newsSince: UInt64?) -> PersonalRecord {
         func flag(_ isSet: Bool) -> Value? { isSet ? .bool(true) : nil }
         let map = Value.map([

@@ -92,7 +92,7 @@ extension RelationshipService {
         index.read { $0.note(of: name, on: other) }
     }
 
-    /// - text: empty to delete the note.
+    /// - Parameter text: empty to delete the note.
     package func note(_ text: String, on name: AccountName, as user: SignedInUser) async throws {
         let text = PostRules.plain(message: text)
         guard text.count <= BlogLimits.noteLength, text.utf8.count <= BlogLimits.noteLength * 4 else {

@@ -4,7 +4,7 @@ import TupleSpace
 /// A user's lists of people whom they follow.
 extension RelationshipService {
     /// The user's lists, oldest first.
-    /// - member: if set, only lists with this person.
+    /// - Parameter member: if set, only lists with this person.
     package func lists(of name: AccountName, with member: AccountName? = nil) -> [UserList] {
         index.read { state in
             guard let personal = state.personal[name], let person = state.person(name) else { return [] }
@@ -91,7 +91,7 @@ extension RelationshipService {
     }
 
     /// Whether a new post or boost belongs on a list. Streams ask this.
-    /// - by: the author of the post, or the person who boosted it.
+    /// - Parameter publisher: the author of the post, or the person who boosted it.
     package func isOnList(_ id: TupleID, by publisher: AccountName, list: TupleID, of name: AccountName) -> Bool {
         index.read { $0.isOnList(id.rawValue, by: publisher, list: list.rawValue, of: name) }
     }

@@ -36,7 +36,7 @@ extension RelationshipService {
         }
     }
 
-    /// - followOptions: the settings with which the user begins to follow. If the user follows already, nothing changes.
+    /// - Parameter followOptions: the settings with which the user begins to follow. If the user follows already, nothing changes.
     func follow(_ name: AccountName, _ followOptions: FollowOptions?, as user: SignedInUser) async throws {
         let (isBlocked, successor) = index.read { state in
             let own = state.person(user.name)

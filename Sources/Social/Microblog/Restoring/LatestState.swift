@@ -37,7 +37,7 @@ struct LatestState: Equatable, Sendable {
     private static let postsPerTuple = 50_000
 
     /// Encodes the state as tuples, each with its length before it. The last one is a signature.
-    /// - secret: the cluster's secret, which a restored site has, too.
+    /// - Parameter secret: the cluster's secret, which a restored site has, too.
     func encoded(_ secret: [UInt8]) -> [UInt8] {
         var writer = ByteWriter()
         func add(_ fields: [Value]) {

@@ -39,7 +39,7 @@ struct SiteOrigin: Equatable, Sendable {
 extension RestoreService {
     /// The id by which browsers and feed readers know this site: that of its first cluster. A restored site has a new cluster, and must keep its
     /// id. Otherwise everybody would be signed out, and feed readers would show all posts as new.
-    /// - cluster: the id of the present cluster.
+    /// - Parameter cluster: the id of the present cluster.
     package func siteID(in cluster: String) async -> String {
         var known = index.read { $0.settings.origin?.origin }
         if !index.isReady {

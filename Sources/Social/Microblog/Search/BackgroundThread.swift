@@ -36,9 +36,9 @@ final class BackgroundThread: Sendable {
     private let results = Queue()
     private let limit: Int
 
-    /// - limit: the number of jobs that may wait.
-    /// - niceness: 19 is the lowest priority. While other threads use all cores, such a thread gets only a hundredth of one.
-    /// - rest: the pause after each job, as a multiple of the job's time, up to two seconds. A low priority alone is not enough, because
+    /// - Parameter limit: the number of jobs that may wait.
+    /// - Parameter niceness: 19 is the lowest priority. While other threads use all cores, such a thread gets only a hundredth of one.
+    /// - Parameter rest: the pause after each job, as a multiple of the job's time, up to two seconds. A low priority alone is not enough, because
     ///   processor cores share caches, memory and execution units.
     init(named name: String, limit: Int, niceness: Int32 = 19, rest: Double = 0) {
         self.limit = limit

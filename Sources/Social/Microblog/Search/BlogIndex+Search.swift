@@ -34,7 +34,7 @@ extension BlogIndex.State {
     }
 
     /// Returns a test whether a post meets all conditions that are not `isExact`.
-    /// - query: a query from `resolved`.
+    /// - Parameter query: a query from `resolved`.
     func meets(_ query: PostQuery, for reader: AccountName?) -> (UInt64) -> Bool {
         let (authors, canRead) = (Set(query.authors), canRead(reader))
         let person = reader.flatMap { numbers[$0] }.map(Int.init)

@@ -57,7 +57,7 @@ package final class SearchIndex: Sendable {
     /// The memory of the search indexes in this process, in bytes.
     package static var memory: Int { SQLiteDatabase.memory }
 
-    /// - directory: the directory for the file; nil for a temporary file.
+    /// - Parameter directory: the directory for the file; nil for a temporary file.
     init(directory: String?, log: FailureLog = FailureLog()) {
         self.log = log
         isTemporary = directory == nil
@@ -121,7 +121,7 @@ package final class SearchIndex: Sendable {
     // MARK: - Following
 
     /// Keeps the search index up to date until the task is cancelled.
-    /// - index: tells which posts exist.
+    /// - Parameter index: tells which posts exist.
     func follow(_ store: any SharedTupleStore, _ index: BlogIndex) async {
         let store = store.acting(as: .user(BlogSpaces.server))
         if !isTemporary { discardFormer() }
@@ -197,7 +197,7 @@ package final class SearchIndex: Sendable {
     }
 
     /// Removes posts that were deleted while this server did not follow the events.
-    /// - newest: the newest post that was known before. `index` may not have heard of later ones yet.
+    /// - Parameter newest: the newest post that was known before. `index` may not have heard of later ones yet.
     private func forgetWhatIsGone(_ index: BlogIndex, upTo newest: Int64) async throws {
         while !index.isReady { try await Task.sleep(for: .milliseconds(100)) }
         var last: Int64 = 0

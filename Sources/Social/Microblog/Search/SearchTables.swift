@@ -42,7 +42,7 @@ extension SQLiteDatabase {
     }
 
     /// Brings the index up to date with a tuple.
-    /// - isPresent: false if the tuple was removed.
+    /// - Parameter isPresent: false if the tuple was removed.
     func index(_ tuple: StoredTuple, from source: SearchSource, isPresent: Bool = true) throws(Problem) {
         if let table = source.table {
             let post = Post(tuple, in: source.space)

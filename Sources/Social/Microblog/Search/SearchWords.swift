@@ -59,7 +59,7 @@ enum SearchWords {
 
     static func sign(of trait: PostTrait) -> String { sign(trait.rawValue) }
 
-    /// - code: `pt-BR` has the same sign as `pt`.
+    /// - Parameter code: `pt-BR` has the same sign as `pt`.
     static func sign(ofLanguage code: String) -> String {
         sign("lang\(code.lowercased().prefix { $0 != "-" && $0 != "_" })")
     }

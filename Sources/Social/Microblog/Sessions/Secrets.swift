@@ -7,7 +7,7 @@ package struct Secret: Sendable {
     package let text: String
     package var digest: TokenDigest { Self.digest(text) }
 
-    /// - prefix: lets scanners find secrets in published files.
+    /// - Parameter prefix: lets scanners find secrets in published files.
     package init(prefix: String = "starling_") {
         text = prefix + Self.text(of: RandomBytes.make(32))
     }

@@ -83,7 +83,7 @@ package struct Scopes: Hashable, Sendable {
         names = Set(words.filter { word in Self.known.contains { word == $0 || word.hasPrefix($0 + ":") } }).sorted()
     }
 
-    /// - scope: such as `write:statuses`, which `write` allows too.
+    /// - Parameter scope: such as `write:statuses`, which `write` allows too.
     package func allow(_ scope: String) -> Bool {
         // `profile` reveals who the user is, and nothing else.
         if scope == "profile" { return names.contains { ["profile", "read", "read:accounts"].contains($0) } }
@@ -112,7 +112,7 @@ package struct SignedInUser: Equatable, Sendable {
     package init(account: Account, session: SessionRecord) { (self.account, self.session) = (account, session) }
 
     /// The same user with all rights of their role.
-    /// - scope: the scope that the request needs, such as `admin:write:reports`.
+    /// - Parameter scope: the scope that the request needs, such as `admin:write:reports`.
     /// - Returns: nil if the application does not have the scope, or the user is no moderator.
     package func moderating(by scope: String) -> SignedInUser? {
         guard session.scopes.allow(scope), account.role >= .moderator else { return nil }

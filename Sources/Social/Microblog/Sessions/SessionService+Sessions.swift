@@ -206,7 +206,7 @@ extension SessionService {
 
     private static let usedCode = BlogError(.notAllowed, "This code is wrong or has expired.")
 
-    /// - verifier: the text from which the challenge was made; nil if the application has proved its identity by its secret.
+    /// - Parameter verifier: the text from which the challenge was made; nil if the application has proved its identity by its secret.
     /// - Throws: `notAllowed` if the code is another application's, expired or used. If it was used, the session that it opened ends.
     package func redeem(
         _ code: String, client: String, redirect: String, verifier: String?, hasShownSecret: Bool

@@ -73,7 +73,7 @@ extension BlogIndex.State {
     /// The maximum number of direct posts that are examined for the news that every page shows.
     private static let recentDirects = 500
 
-    /// - id: nil for all conversations.
+    /// - Parameter id: nil for all conversations.
     func countDirects(newerThan newest: UInt64, in id: UInt64?, for name: AccountName) -> Int {
         guard let person = person(name) else { return 0 }
         var count = 0
@@ -154,7 +154,7 @@ extension BlogIndex.State {
 
     /// The post that began a thread, as far as it is known. In a very long thread it is a post on the way, which stays
     /// the same for some thousand replies.
-    /// - roots: the roots of posts that were examined before.
+    /// - Parameter roots: the roots of posts that were examined before.
     func root(of post: UInt64, _ roots: inout [UInt64: UInt64]) -> UInt64 {
         var (path, place) = ([post], post)
         while roots[place] == nil, path.count < Self.longestWalk, let parent = parent(of: place)?.post,
@@ -198,7 +198,7 @@ extension BlogIndex {
     }
 
     /// A page of the user's conversations, those with the newest posts first.
-    /// - id: if set, only this conversation.
+    /// - Parameter id: if set, only this conversation.
     func conversations(of name: AccountName, _ page: StatusPage, only id: UInt64? = nil) -> [State.Talk] {
         let marks = read { state in state.person(name).map(state.conversationMarks) ?? [:] }
         var (talks, seen): ([State.Talk], Set<UInt64>) = ([], [])

@@ -162,7 +162,7 @@ struct FilterSet: Sendable {
     }
 
     /// The filters that match a post.
-    /// - ids: the ids of the post and of its boost.
+    /// - Parameter ids: the ids of the post and of its boost.
     func matches(_ text: FilterText, _ ids: [TupleID]) -> [FilterMatch] {
         // These numbers count the words of all filters.
         var (found, first) = (words.found(in: text)[...], 0)

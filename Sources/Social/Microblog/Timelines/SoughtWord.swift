@@ -49,7 +49,7 @@ struct SoughtWord: Equatable, Sendable {
     // MARK: - Whole words
 
     /// Whether the word ends before this place of a text.
-    /// - way: the direction in which the text goes on: 1 behind the word, -1 before it.
+    /// - Parameter way: the direction in which the text goes on: 1 behind the word, -1 before it.
     private func isEnd(of text: [Unicode.Scalar], at place: Int, _ way: Int) -> Bool {
         guard text.indices.contains(place) else { return true }
         let (sign, next) = (text[place], place + way)

@@ -41,7 +41,7 @@ extension TimelineService {
     }
 
     /// A conversation with some of its posts. It may be one that the user has removed from the list.
-    /// - last: returns the posts before this one; nil: the newest.
+    /// - Parameter last: returns the posts before this one; nil: the newest.
     package func conversation(
         _ id: UInt64, before last: TupleID?, upTo limit: Int, of user: SignedInUser
     ) async throws -> ConversationPage {
@@ -66,7 +66,7 @@ extension TimelineService {
     }
 
     /// The number of direct posts after this one that the user sees.
-    /// - id: the conversation that has them; nil: any.
+    /// - Parameter id: the conversation that has them; nil: any.
     package func countDirects(newerThan newest: UInt64, in id: UInt64?, for name: AccountName) -> Int {
         index.read { $0.countDirects(newerThan: newest, in: id, for: name) }
     }
@@ -119,7 +119,7 @@ extension TimelineService {
     }
 
     /// Removes a conversation from the list until somebody posts in it again.
-    /// - isForGood: whether it stays away also after new posts.
+    /// - Parameter isForGood: whether it stays away also after new posts.
     package func remove(conversation id: UInt64, isForGood: Bool = false, as user: SignedInUser) async throws {
         let talk = try talk(id, of: user)
         try await mark(id, as: user) { $0.removedUpTo = isForGood ? .max : talk.last }

@@ -54,7 +54,7 @@ extension TimelineService {
     }
 
     /// The topics of the newest posts. Those that most people write about come first.
-    /// - isNew: whether to leave out topics that the reader follows.
+    /// - Parameter isNew: whether to leave out topics that the reader follows.
     package func popularTopics(
         isNew: Bool = false, limit: Int, offset: Int = 0, for reader: AccountName?
     ) -> [TopicSummary] {

@@ -20,7 +20,7 @@ package struct PostThread: Sendable {
 /// The thread around a post.
 extension TimelineService {
     /// The posts above and below a post, each in the order in which they were written.
-    /// - limit: the maximum number of posts above, and also of those below.
+    /// - Parameter limit: the maximum number of posts above, and also of those below.
     package func context(
         of id: TupleID, for reader: AccountName?, upTo limit: Int = BlogIndex.State.threadLimit
     ) async throws -> (ancestors: [Status], descendants: [Status]) {

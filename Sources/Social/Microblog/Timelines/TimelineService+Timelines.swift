@@ -90,7 +90,7 @@ extension TimelineService {
     private static let searchRounds = 10
 
     /// The ids of the posts that the index finds for the reader, before filters apply. For favourites and bookmarks: the ids of these marks.
-    /// - enough: the number of ids after which the index is not asked again; nil for a full page.
+    /// - Parameter enough: the number of ids after which the index is not asked again; nil for a full page.
     func ids(
         of selection: PostSelection, _ page: StatusPage, enough: Int? = nil, for reader: AccountName?
     ) throws -> PageIDs {

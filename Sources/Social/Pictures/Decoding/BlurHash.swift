@@ -10,7 +10,7 @@ public enum BlurHash {
 
     static func isOne(_ text: Substring) -> Bool { (6...64).contains(text.count) && text.allSatisfy(letters.contains) }
 
-    /// - pixels: red, green and blue of each pixel, row by row.
+    /// - Parameter pixels: red, green and blue of each pixel, row by row.
     static func encode(_ pixels: [UInt8], width: Int, height: Int) -> String {
         let light = (0..<256).map { linear(Double($0) / 255) }
         let factors = (0..<components.y).flatMap { y in

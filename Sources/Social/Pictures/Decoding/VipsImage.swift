@@ -28,7 +28,7 @@ final class VipsImage {
     deinit { starling_vips_free(image) }
 
     /// Reads the size of the image, and no pixels.
-    /// - bytes: must stay valid as long as this object exists.
+    /// - Parameter bytes: must stay valid as long as this object exists.
     convenience init(_ bytes: UnsafeRawBufferPointer) throws(PictureError) {
         try self.init(starling_vips_open(bytes.baseAddress, bytes.count))
     }
@@ -41,7 +41,7 @@ final class VipsImage {
     }
 
     /// Makes a smaller image, upright and in sRGB. It is never enlarged.
-    /// - fills: whether the image fills the given size, and is cropped. Otherwise it fits into that size.
+    /// - Parameter fills: whether the image fills the given size, and is cropped. Otherwise it fits into that size.
     /// - Throws: `damaged`
     func thumbnail(
         _ bytes: UnsafeRawBufferPointer, width: Int, height: Int, fills: Bool = false, failingOn fault: Fault
@@ -71,7 +71,7 @@ final class VipsImage {
     /// Whether no pixel is transparent, not even a little.
     var isOpaque: Bool { starling_vips_is_opaque(image) == 1 }
 
-    /// - format: the ending of a file's name, with options in brackets.
+    /// - Parameter format: the ending of a file's name, with options in brackets.
     func encoded(_ format: String) throws(PictureError) -> [UInt8] {
         var count = 0
         return try Self.taken(starling_vips_encode(image, format, &count), count)

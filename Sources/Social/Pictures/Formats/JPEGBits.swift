@@ -74,7 +74,7 @@ struct JPEGBits {
         left -= count
     }
 
-    /// - bits: at most 16.
+    /// - Parameter bits: at most 16.
     mutating func number(bits: Int) throws(PictureError) -> Int {
         if left < bits { load() }
         let number = Int(buffer >> (64 - bits))

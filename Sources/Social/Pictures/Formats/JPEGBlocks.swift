@@ -52,7 +52,7 @@ struct JPEGBlocks {
         (0xc0...0xcf).contains(marker) && ![0xc4, 0xc8, 0xcc].contains(marker)
     }
 
-    /// - place: the segment with its marker, and for a scan with its data.
+    /// - Parameter place: the segment with its marker, and for a scan with its data.
     mutating func read(_ marker: UInt8, _ file: PictureFile.Bytes, _ place: Range<Int>) throws(PictureError) {
         let start = place.lowerBound + 4
         let end = place.lowerBound + 2 + (file.big(place.lowerBound + 2, 2) ?? 0)

@@ -35,7 +35,7 @@ extension PictureFile {
         return isVideoOrSound(beginning: bytes) ? .videoOrSound : .unreadable
     }
 
-    /// - bytes: at least the first 12 bytes of the file.
+    /// - Parameter bytes: at least the first 12 bytes of the file.
     package static func isVideoOrSound(beginning bytes: [UInt8]) -> Bool {
         let file = Bytes(bytes)
         // MP4, QuickTime and their relatives name the type of their first box. So do some pictures: animated AVIF, and raw files of Canon.

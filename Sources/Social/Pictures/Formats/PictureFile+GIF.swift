@@ -10,7 +10,7 @@ extension PictureFile {
     private static func colourBytes(_ flags: Int) -> Int { flags & 0x80 == 0 ? 0 : 3 << (flags & 7 + 1) }
 
     /// Drops comments, and everything after the picture.
-    /// - isStill: whether to drop all frames after the first one, too.
+    /// - Parameter isStill: whether to drop all frames after the first one, too.
     static func cleanedGIF(_ file: Bytes, isStill: Bool = false) throws(PictureError) -> [UInt8] {
         guard let (width, height) = measureGIF(file), let flags = file.big(10, 1), 13 + colourBytes(flags) <= file.count
         else {
@@ -72,7 +72,7 @@ extension PictureFile {
 /// Counts the pixels in the LZW codes of a GIF.
 private enum GIFCodes {
     /// Whether the codes make all pixels of a frame.
-    /// - codeSize: the bits of a colour.
+    /// - Parameter codeSize: the bits of a colour.
     static func make(_ data: [UInt8], pixels: Int, codeSize: Int) -> Bool {
         guard (1...11).contains(codeSize) else { return false }
         let clear = 1 << codeSize

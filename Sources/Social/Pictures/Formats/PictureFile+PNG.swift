@@ -108,7 +108,7 @@ private struct PNGPixels {
     }
 
     /// Begins another frame of an animation.
-    /// - control: the data of its `fcTL` chunk.
+    /// - Parameter control: the data of its `fcTL` chunk.
     private mutating func begin(_ control: ArraySlice<UInt8>) throws(PictureError) {
         let control = PictureFile.Bytes(Array(control))
         // Browsers show no picture with a frame that does not fit into it.

@@ -46,7 +46,7 @@ extension PictureFile {
     }
 
     /// Whether all chunks in this part of the file are whole, and at least one is a picture.
-    /// - isFrame: whether the part is a frame of an animation.
+    /// - Parameter isFrame: whether the part is a frame of an animation.
     private static func hasPicture(_ file: Bytes, _ part: Range<Int>, isFrame: Bool = false) -> Bool {
         var (place, isFound) = (part.lowerBound, false)
         while place < part.upperBound {

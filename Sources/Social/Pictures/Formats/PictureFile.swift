@@ -44,7 +44,8 @@ package struct PictureFile: Equatable, Sendable {
 
     /// Removes the metadata in which cameras and programs write where and by whom a picture was made, before anybody else gets the file. Data stays
     /// that is needed to show the picture as it is meant, such as which side is up.
-    /// - orientation: set to the file's orientation. 1 is upright, and from 5 on the picture lies on its side.
+    /// - Parameter orientation: set to the file's orientation. 1 is upright, and from 5 on the picture lies on its
+    ///   side.
     /// - Throws: `damaged` if pixels are missing.
     private static func cleaned(
         _ file: Bytes, _ format: PictureFormat, _ orientation: inout UInt8

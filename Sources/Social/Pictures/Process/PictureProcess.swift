@@ -46,7 +46,7 @@ struct PictureProcess {
     }
 
     /// Waits until the process ends, and ends it when its time is over.
-    /// - log: receives the reason if the process failed, because somebody may have tried to take it over.
+    /// - Parameter log: receives the reason if the process failed, because somebody may have tried to take it over.
     func output(within time: Duration, log: (String) -> Void = { _ in }) throws(PictureError) -> [UInt8] {
         let deadline = ContinuousClock.now + time
         var bytes: [UInt8] = []
@@ -77,7 +77,7 @@ struct PictureProcess {
         return bytes
     }
 
-    /// - status: the status from `waitpid`.
+    /// - Parameter status: the status from `waitpid`.
     private static func ending(_ status: Int32, _ output: [UInt8]) -> String {
         let signal = status & 0x7f
         guard signal == 0 else {

@@ -70,7 +70,7 @@ extension FederationHTTP {
 
     // MARK: - Documents
 
-    /// - withPosts: false for documents that others still need after federation was turned off.
+    /// - Parameter withPosts: false for documents that others still need after federation was turned off.
     /// - Returns: nil if this site serves no documents.
     /// - Throws: 503 if other instances must come back later.
     private func documentSite(withPosts: Bool) async throws -> SiteAddress? {
@@ -105,7 +105,7 @@ extension FederationHTTP {
 
     /// Makes a document at the URL of a page. Errors are returned as JSON here, because the page's route would show
     /// them as HTML.
-    /// - answer: returns nil if there is only a page.
+    /// - Parameter answer: returns nil if there is only a page.
     private func document(
         _ context: RequestContext, withPosts: Bool, _ answer: (SiteAddress) async throws -> Response?
     ) async throws -> Response? {
@@ -204,7 +204,7 @@ extension FederationHTTP {
 
     // MARK: - Responses
 
-    /// - document: gets its context if it has none.
+    /// - Parameter document: gets its context if it has none.
     static func response(_ document: JSON) -> Response {
         var document = document
         if case .object(let members) = document, document["@context"] == nil {

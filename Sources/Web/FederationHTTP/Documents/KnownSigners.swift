@@ -17,7 +17,7 @@ final class KnownSigners: Sendable {
 
     init(microblog: Microblog, client: FederationClient) { (self.microblog, self.client) = (microblog, client) }
 
-    /// - date: the header `Date` in seconds since 1970; nil if it is missing or cannot be read.
+    /// - Parameter date: the header `Date` in seconds since 1970; nil if it is missing or cannot be read.
     /// - Returns: the status of the refusal; nil if the sender may have documents.
     func check(_ request: SignedRequest, date: UInt64?, at site: SiteAddress) async -> Int? {
         let key = request.header("Signature").flatMap { RequestSignature($0) }?.keyID ?? ""

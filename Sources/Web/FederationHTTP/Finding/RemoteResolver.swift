@@ -76,7 +76,7 @@ final class RemoteResolver: RemoteFinder {
     // MARK: - In the background
 
     /// Fetches the ancestors of a post that has arrived, so that its thread does not begin in the middle.
-    /// - uri: the id of the parent post.
+    /// - Parameter uri: the id of the parent post.
     func complete(above uri: String, at site: SiteAddress) {
         guard site.target(of: uri) == nil, federation.post(uri: uri) == nil else { return }
         beginFetch(.above(uri), of: uri, at: site)

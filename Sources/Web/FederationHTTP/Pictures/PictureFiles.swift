@@ -22,7 +22,7 @@ final class PictureFiles: Sendable {
     private let limit: UInt64
     private let state = Mutex(State())
 
-    /// - directory: made with the first picture. If it is nil, the files are temporary.
+    /// - Parameter directory: made with the first picture. If it is nil, the files are temporary.
     init(directory: String?, limit: UInt64) {
         isTemporary = directory == nil
         self.directory = directory ?? "\(NSTemporaryDirectory())/starling-pictures-\(UInt64.random(in: 0 ... .max))"

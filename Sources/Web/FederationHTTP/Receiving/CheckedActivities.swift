@@ -14,7 +14,7 @@ final class CheckedActivities: Sendable {
 
     private let state = Mutex(State())
 
-    /// - host: the sender. It may use at most as many bytes as are left for all others.
+    /// - Parameter host: the sender. It may use at most as many bytes as are left for all others.
     /// - Returns: false if the limit is reached. Otherwise, call `leave` in the end.
     func enter(_ host: String, bytes: Int) -> Bool {
         let bytes = bytes + Self.bytesBesideBody

@@ -162,7 +162,7 @@ final class FederationClient: Sendable {
     }
 
     /// Does all fetches of a search for a person.
-    /// - isGone: whether the actor's instance says that the actor is gone for ever.
+    /// - Parameter isGone: whether the actor's instance says that the actor is gone for ever.
     func find(
         _ search: ActorResolver, at site: SiteAddress
     ) async -> (person: RemotePerson?, isGone: Bool, isSilent: Bool) {
@@ -183,7 +183,7 @@ struct RequestSigner: Sendable {
     private let actor: String
     private let clock: ClusterClock
 
-    /// - actor: the id of the actor whose key signs.
+    /// - Parameter actor: the id of the actor whose key signs.
     /// - Returns: nil before a server has made the key.
     init?(_ microblog: Microblog, _ actor: String) async throws {
         guard let key = try await microblog.federation.signingKey() else { return nil }

@@ -40,7 +40,7 @@ extension FederationHTTP {
         }
     }
 
-    /// - host: the instance that signed the request, as the request says.
+    /// - Parameter host: the instance that signed the request, as the request says.
     private func receive(_ context: RequestContext, from host: String, at site: SiteAddress) async throws -> Response {
         let request = SignedRequest(
             context, body: try await context.body(upTo: FederationLimits.documentBytes))
@@ -88,7 +88,7 @@ extension FederationHTTP {
     private static let longestCheck = Duration.seconds(60)
 
     /// Fetches what the check of an activity needs.
-    /// - step: the first fetch.
+    /// - Parameter step: the first fetch.
     private func check(_ inboxRequest: InboxRequest, _ step: InboxRequest.Step, at site: SiteAddress) async
         -> InboxRequest.Step
     {

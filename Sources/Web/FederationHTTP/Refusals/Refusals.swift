@@ -35,7 +35,7 @@ final class Refusals: Sendable {
         (signals, source) = AsyncStream.makeStream(bufferingPolicy: .bufferingNewest(1))
     }
 
-    /// - host: the other instance, as the request says; empty if it does not say.
+    /// - Parameter host: the other instance, as the request says; empty if it does not say.
     func note(_ host: String, _ reason: RefusalReason, count: Int = 1, at time: UInt64? = nil) {
         let time = time ?? clock.now
         counts.withLock { counts in

@@ -9,7 +9,7 @@ final class DeliveryEvents: Sendable {
         /// This server was too busy to read all changes of the outbox.
         case newsEnded
         case finished(DeliveryScheduler.DeliveryTask, DeliveryScheduler.Outcome)
-        /// - isOurs: whether this server still has the claim; nil if the cluster did not respond.
+        /// - Parameter isOurs: whether this server still has the claim; nil if the cluster did not respond.
         case recorded(isOurs: Bool?)
         /// This server stops.
         case stop

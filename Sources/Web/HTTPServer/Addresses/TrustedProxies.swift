@@ -13,7 +13,7 @@ package struct TrustedProxies: Equatable, Sendable {
     /// Trusts no proxy.
     package init() { ranges = [] }
 
-    /// - text: addresses and networks, such as `127.0.0.1, 10.0.0.0/8`.
+    /// - Parameter text: addresses and networks, such as `127.0.0.1, 10.0.0.0/8`.
     package init(_ text: String) throws(Unreadable) {
         var ranges: [AddressRange] = []
         for part in text.split(whereSeparator: { $0 == "," || $0.isWhitespace }) {

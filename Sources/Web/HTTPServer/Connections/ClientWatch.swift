@@ -102,8 +102,8 @@ final class ClientWatch: ChannelDuplexHandler, RemovableChannelHandler {
         context.fireChannelWritabilityChanged()
     }
 
-    /// - before: the bytes that the client's machine had acknowledged at the last check. Nil at first: the machine
-    ///   takes the beginning even if nobody reads it.
+    /// - Parameter before: the bytes that the client's machine had acknowledged at the last check. Nil at first: the
+    ///   machine takes the beginning even if nobody reads it.
     private func checkLater(_ context: ChannelHandlerContext, _ before: TCPCounts?) {
         var speed = MinimumSpeed()
         let period = before == nil ? .seconds(5) : speed.period

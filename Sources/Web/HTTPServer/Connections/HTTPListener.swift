@@ -58,7 +58,7 @@ package struct HTTPListener: Sendable {
     }
 
     /// Serves until the task is cancelled, then lets requests in progress end and returns.
-    /// - onReady: called once with the port on which it listens.
+    /// - Parameter onReady: called once with the port on which it listens.
     /// - Throws: `GatewayError` if it cannot listen.
     package func run(onReady: @escaping @Sendable (_ port: Int) async -> Void) async throws {
         let socket = try socket ?? ListeningSocket(host: host, port: port)

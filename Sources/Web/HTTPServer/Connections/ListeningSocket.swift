@@ -13,7 +13,7 @@ package struct ListeningSocket: Sendable {
     static let backlog: CInt = 4_096
 
     /// Opens a port.
-    /// - port: 0 for any free one.
+    /// - Parameter port: 0 for any free one.
     package init(host: String, port: Int) throws(GatewayError) {
         let address: SocketAddress
         do {

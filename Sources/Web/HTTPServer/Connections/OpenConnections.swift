@@ -41,7 +41,7 @@ package final class OpenConnections: Sendable {
 
     private let state = Mutex(State())
 
-    /// - share: nil for half of the limit.
+    /// - Parameter share: nil for half of the limit.
     package init(
         limit: Int, share: Int? = nil, proxies: TrustedProxies = TrustedProxies(),
         unreadBytes: Int = GatewayLimits.unreadBytes, now: @escaping @Sendable () -> NIODeadline = { .now() }
@@ -71,7 +71,7 @@ package final class OpenConnections: Sendable {
     }
 
     /// Counts a proxy's connection as the client's while it carries the client's request.
-    /// - client: nil once the request is answered.
+    /// - Parameter client: nil once the request is answered.
     func note(_ connection: OpenConnection, bears client: IPAddress?) {
         guard connection.isProxy else { return }
         // A proxy that sends its own requests, such as health checks, is still a proxy.

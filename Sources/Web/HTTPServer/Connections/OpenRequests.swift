@@ -84,7 +84,7 @@ package final class OpenRequests: Sendable {
         state.withLock { $0.isStopping ? Self.stopping : $0.isCutOff && kind == .stream ? Self.cutOff : nil }
     }
 
-    /// - caller: may take at most as many places as are left for all others. Nil if callers are not counted.
+    /// - Parameter caller: may take at most as many places as are left for all others. Nil if callers are not counted.
     /// - Throws: `busy` if too many requests are open, or the server stops.
     package func enter(_ kind: Kind, for caller: String? = nil) throws(APIError) -> Ticket {
         let place = caller.map { Place(kind: kind, caller: $0) }

@@ -19,7 +19,7 @@ final class SchemeCheck: Sendable {
     }
 
     /// Call this on the connection's event loop, before TLS sees any data.
-    /// - bytes: the connection's first bytes. HTTP begins with a capital letter, and TLS with the number 22 (RFC 8446, 5.1).
+    /// - Parameter bytes: the connection's first bytes. HTTP begins with a capital letter, and TLS with the number 22 (RFC 8446, 5.1).
     fileprivate func begin(_ channel: any Channel, with bytes: ByteBufferView) {
         guard let first = bytes.first else { return }
         if !hasCertificate {

@@ -35,7 +35,7 @@ struct SentReplies<Reply> {
 
     var isEmpty: Bool { replies.isEmpty }
 
-    /// - end: the number of bytes on the connection up to the end of this response.
+    /// - Parameter end: the number of bytes on the connection up to the end of this response.
     mutating func add(_ reply: Reply, upTo end: UInt64, at now: NIODeadline) {
         if replies.isEmpty { progressed = now }
         replies.append((end, reply))

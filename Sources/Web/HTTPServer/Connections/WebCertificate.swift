@@ -67,7 +67,7 @@ package final class WebCertificate: Sendable {
     package var expires: UInt64 { inForce.withLock { $0.loaded.notValidAfter } }
 
     /// Reads changed files, and logs a warning once a day if browsers refuse the certificate, or will soon. Call this regularly.
-    /// - now: seconds since 1970.
+    /// - Parameter now: seconds since 1970.
     /// - Returns: whether the certificate has expired, or will soon.
     package func check(now: UInt64) -> Bool {
         inForce.withLock { state in

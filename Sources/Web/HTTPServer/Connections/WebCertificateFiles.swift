@@ -94,7 +94,7 @@ package struct WebCertificateFiles: Sendable {
 
     // MARK: - Its dates
 
-    /// - now: seconds since 1970.
+    /// - Parameter now: seconds since 1970.
     /// - Returns: why browsers refuse the certificate, or will soon, and what to do; nil if it is good.
     package func warning(now: UInt64) throws(GatewayError) -> String? { warning(about: try load(), now: now) }
 

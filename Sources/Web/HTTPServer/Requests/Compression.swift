@@ -50,7 +50,7 @@ enum Compression {
         return Response(status: .ok, headers: headers, body: ResponseBody(byteBuffer: ByteBuffer(bytes: packed)))
     }
 
-    /// - codings: the value of `Accept-Encoding`, such as `gzip;q=1.0, br`.
+    /// - Parameter codings: the value of `Accept-Encoding`, such as `gzip;q=1.0, br`.
     static func isWanted(_ codings: String) -> Bool {
         codings.split(separator: ",").contains { coding in
             let parts = coding.lowercased().filter { $0 != " " }.split(separator: ";")

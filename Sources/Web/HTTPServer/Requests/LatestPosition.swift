@@ -12,7 +12,7 @@ package final class LatestPosition: Sendable {
         latest.withLock { $0 = max($0, position) }
     }
 
-    /// - text: the position that the client sent, if it is one.
+    /// - Parameter text: the position that the client sent, if it is one.
     package func value(atLeast text: String?) -> Position {
         let latest = latest.withLock { $0 }
         return max(latest, text.flatMap(Position.init) ?? latest)

@@ -44,7 +44,7 @@ package struct PlainPort: Sendable {
         return "https://\(called)"
     }
 
-    /// - address: nil if it is unknown.
+    /// - Parameter address: nil if it is unknown.
     static func refusal(_ address: String?) -> Response {
         let place = address.map { "ask at \($0)" } ?? "ask at an address with https://"
         return APIError(.forbidden, "https-only", "\(place), which encrypts what you send").response

@@ -81,8 +81,8 @@ package final class ReadThreads: Sendable {
     private let callers = Mutex(Callers())
     private let limits: (ofAddress: Int, inAll: Int)
 
-    /// - threads: one for each core by default.
-    /// - waiting: the maximum number of requests of one address that wait for their first step.
+    /// - Parameter threads: one for each core by default.
+    /// - Parameter waiting: the maximum number of requests of one address that wait for their first step.
     package init(
         threads: Int = ProcessInfo.processInfo.activeProcessorCount, waiting: Int = GatewayLimits.waitingReads,
         waitingInAll: Int = GatewayLimits.waitingReadsInAll
@@ -103,7 +103,7 @@ package final class ReadThreads: Sendable {
     /// Requests that have not begun.
     var waiting: Int { callers.withLock { $0.waiting } }
 
-    /// - address: the client's.
+    /// - Parameter address: the client's.
     /// - Throws: 429 if too many requests wait already; otherwise the closure's error.
     package func run<Answer>(for address: String, _ body: () async throws -> Answer) async throws -> Answer {
         let line = try enter(address)

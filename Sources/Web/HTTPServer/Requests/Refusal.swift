@@ -13,7 +13,7 @@ package final class Refusal: Sendable {
     private let state = Mutex(State())
 
     /// Keeps the first reason. Later ones only explain it to the person.
-    /// - who: the name that the client used, if it is an account's. Other texts could be passwords that were typed into the wrong field.
+    /// - Parameter who: the name that the client used, if it is an account's. Other texts could be passwords that were typed into the wrong field.
     package func note(_ what: String, who: String? = nil) {
         state.withLock { state in
             guard state.what == nil else { return }

@@ -80,13 +80,13 @@ package struct Routes: Sendable {
     private var common: [Substring: RouteOptions] = [:]
     private let usual: RouteOptions
 
-    /// - usual: the options of routes that name none, and of URLs whose first component no route has.
+    /// - Parameter usual: the options of routes that name none, and of URLs whose first component no route has.
     package init(_ usual: RouteOptions = .page) { self.usual = usual }
 
     package var all: [Route] { Array(routes.values.joined()) }
 
     /// The pattern begins with `/` and a component that is not variable, or `@:name`. A handler for GET also answers HEAD.
-    /// - threads: nil for the readers' threads for GET, and the shared ones for all other methods.
+    /// - Parameter threads: nil for the readers' threads for GET, and the shared ones for all other methods.
     package mutating func on(
         _ method: HTTPRequest.Method, _ pattern: String, _ options: RouteOptions? = nil, by threads: Threads? = nil,
         _ handler: @escaping Handler
@@ -102,7 +102,7 @@ package struct Routes: Sendable {
     }
 
     /// Serves documents at the URL of a page. Caches learn that the response depends on the header `Accept`.
-    /// - answer: returns nil to let the page answer. It runs on the readers' threads.
+    /// - Parameter answer: returns nil to let the page answer. It runs on the readers' threads.
     package mutating func onDocument(
         at pattern: String, if isWanted: @escaping @Sendable (_ accept: String) -> Bool,
         _ answer: @escaping @Sendable (RequestContext) async throws -> Response?

@@ -19,7 +19,7 @@ package struct WebSocket: Sendable {
 
     /// Tells the client that the connection ends, and closes it after the client's response, or a second later. Text
     /// that is still being sent then fails.
-    /// - isStopping: whether this server stops or is cut off, so that the client connects to another.
+    /// - Parameter isStopping: whether this server stops or is cut off, so that the client connects to another.
     package func close(isStopping: Bool = false) {
         channel.triggerUserOutboundEvent(
             WebSocketHandler.Order.close(isStopping ? .goingAway : .normalClosure), promise: nil)

@@ -55,7 +55,7 @@ final class WebSocketHandler: ChannelDuplexHandler, RemovableChannelHandler {
         }
     }
 
-    /// - begun: the message so far; nil if none has begun.
+    /// - Parameter begun: the message so far; nil if none has begun.
     private func take(_ context: ChannelHandlerContext, _ frame: WebSocketFrame, behind begun: ByteBuffer?) {
         guard var message = begun else { return close(context, .protocolError, "no message has begun") }
         guard message.readableBytes + frame.length <= GatewayLimits.messageBytes else {

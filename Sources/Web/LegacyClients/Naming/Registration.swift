@@ -10,8 +10,8 @@ package struct Registration: Sendable {
     private let entries: [(kind: String, uri: String)]
     private let renewal: Duration
 
-    /// - start: the address of the user's tuplespace, as the first platform called it.
-    /// - adapter: the address of the adaptor.
+    /// - Parameter start: the address of the user's tuplespace, as the first platform called it.
+    /// - Parameter adapter: the address of the adaptor.
     package init(store: any TupleStore, name: String, start: String, adapter: String) {
         self.init(store: store, name: name, start: start, adapter: adapter, renewal: Self.renewal)
     }
@@ -36,7 +36,7 @@ package struct Registration: Sendable {
         }.value
     }
 
-    /// - replacing: whether to replace existing registrations. If it is false and the name is registered, nothing is done.
+    /// - Parameter replacing: whether to replace existing registrations. If it is false and the name is registered, nothing is done.
     /// - Returns: the ids of the new registrations, or none if the cluster did not make any.
     private func register(replacing: Bool) async -> [TupleID] {
         let lease = Timeout.milliseconds(Self.leaseMilliseconds)

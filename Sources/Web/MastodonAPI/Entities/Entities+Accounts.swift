@@ -15,7 +15,7 @@ extension Entities {
         return .object([.init(written: written)])
     }
 
-    /// - isSuccessor: whether this is the `moved` account of another one. Its own `moved` is left out, so that two accounts can name each other.
+    /// - Parameter isSuccessor: whether this is the `moved` account of another one. Its own `moved` is left out, so that two accounts can name each other.
     private func whole(_ account: Account, isSuccessor: Bool = false) -> JSON {
         let counts = microblog.accounts.counts(of: account.name)
         let source = EntityCache.AccountSource(
@@ -154,9 +154,9 @@ extension Entities {
         ]
     }
 
-    /// - isNew: whether the user has just followed the account. If it accepts everybody, its instance will agree in a
-    ///   moment. So apps show at once that the user follows, as with Mastodon, and not a request that they would show
-    ///   until they ask again.
+    /// - Parameter isNew: whether the user has just followed the account. If it accepts everybody, its instance will
+    ///   agree in a moment. So apps show at once that the user follows, as with Mastodon, and not a request that they
+    ///   would show until they ask again.
     func relationship(of name: AccountName, to account: Account, isNew: Bool = false) -> JSON {
         let relationship = microblog.relationships.relationship(of: name, to: account.name)
         let isAccepted = isNew && relationship.hasAsked && account.remote?.approvesFollowers == false

@@ -39,7 +39,7 @@ extension Entities {
     }
 
     /// Groups of notifications, with the accounts and posts that they name. Each of these appears once.
-    /// - isPartial: whether only the latest account of each group is complete.
+    /// - Parameter isPartial: whether only the latest account of each group is complete.
     func notificationGroups(
         _ groups: [ShownNotificationGroup], _ numbers: NotificationNumbers, _ fallback: NotificationFallback?,
         isPartial: Bool = false

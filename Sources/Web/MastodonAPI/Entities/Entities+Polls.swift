@@ -4,7 +4,7 @@ import TupleSpace
 import WebBasics
 
 extension Entities {
-    /// - post: the poll's post, whose id is also the id of the poll.
+    /// - Parameter post: the poll's post, whose id is also the id of the poll.
     func poll(_ results: PollResults, of post: TupleID, by author: Account) -> JSON {
         let (poll, now) = (results.poll, microblog.clock.now)
         let votes = results.votes(at: now)

@@ -5,7 +5,7 @@ import TupleJSON
 import TupleSpace
 
 extension Entities {
-    /// - isShallow: whether the quote belongs to a quoted post. Apps show only one level, so it names the post and does not contain it.
+    /// - Parameter isShallow: whether the quote belongs to a quoted post. Apps show only one level, so it names the post and does not contain it.
     func quote(_ quote: Quote?, isShallow: Bool = false) -> JSON {
         guard let quote else { return .null }
         let state = JSON.Member("state", .string(quote.state.rawValue))

@@ -107,7 +107,7 @@ extension Entities {
     }
 
     /// An earlier version of a post.
-    /// - written: see `PostContent.written`.
+    /// - Parameter written: see `PostContent.written`.
     func version(
         _ message: String, _ details: PostDetails, of post: TupleID, since: TupleID, written: UInt64?,
         by author: Account

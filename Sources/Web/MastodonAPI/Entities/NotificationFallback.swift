@@ -13,7 +13,7 @@ struct NotificationFallback: Sendable {
     private static let rareKinds: Set<BlogIndex.Notification.Kind> = [.report]
 
     /// Nil if the app knows the kind.
-    /// - page: the address where the user can see the notification.
+    /// - Parameter page: the address where the user can see the notification.
     func text(of kind: BlogIndex.Notification.Kind, by account: Account?, page: String) -> JSON? {
         guard Self.rareKinds.contains(kind), !known.contains(kind.word) else { return nil }
         let name = account?.displayName ?? account?.name.text ?? ""

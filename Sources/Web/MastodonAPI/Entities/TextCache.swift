@@ -32,7 +32,7 @@ final class TextCache<Source: Equatable & Sendable>: Sendable {
     private let entries = Mutex(Entries())
     private let limit: Int
 
-    /// - bytes: the approximate memory limit.
+    /// - Parameter limit: the approximate memory limit.
     init(bytes limit: Int = GatewayLimits.keptTextBytes) { self.limit = limit }
 
     /// - Parameters:

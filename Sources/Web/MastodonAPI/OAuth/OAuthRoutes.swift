@@ -97,7 +97,7 @@ extension MastodonAPI {
         }
     }
 
-    /// - key: the cluster's secret.
+    /// - Parameter key: the cluster's secret.
     private func json(_ application: ClientApplication, _ key: [UInt8]) -> JSON {
         [
             "name": .string(application.name),

@@ -38,7 +38,7 @@ package final class PushDelivery: Sendable {
     private let turns = HostTurns()
     private let inFlight = Mutex(PushesInFlight())
 
-    /// - server: the name of this server.
+    /// - Parameter server: the name of this server.
     package init(
         microblog: Microblog, http: OutgoingHTTP, times: Times = Times(), logger: Logger,
         server: @escaping @Sendable () async -> String, place: @escaping @Sendable (UInt64) async -> Int

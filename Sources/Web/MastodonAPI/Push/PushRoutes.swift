@@ -22,7 +22,7 @@ extension MastodonAPI {
     /// The public key by which push services recognize this cluster. It is empty before there are accounts, and in a program without TLS.
     var pushKey: String { microblog.database.knownSecret.map(Self.pushKey) ?? "" }
 
-    /// - secret: the cluster's secret.
+    /// - Parameter secret: the cluster's secret.
     static func pushKey(_ secret: [UInt8]) -> String { WebPush(clusterSecret: secret)?.publicKey ?? "" }
 
     func addPush(to routes: inout Routes) {

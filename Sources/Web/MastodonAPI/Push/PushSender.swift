@@ -33,7 +33,7 @@ final class PushSender: Sendable {
         (self.microblog, self.http, self.log, self.server) = (microblog, http, log, server)
     }
 
-    /// - isFirst: whether no server has tried to send the message before.
+    /// - Parameter isFirst: whether no server has tried to send the message before.
     func send(_ message: OutgoingRequest, _ push: PushedNotification, isFirst: Bool) async -> Outcome {
         let host = message.url.host
         do throws(OutgoingFailure) {
@@ -89,7 +89,7 @@ final class PushSender: Sendable {
     }
 
     /// Tells operators why a push service gets no messages, in the log and on the servers page.
-    /// - reason: must not contain the path of the device's address, which is a secret.
+    /// - Parameter reason: must not contain the path of the device's address, which is a secret.
     private func tell(of host: String, _ cause: PushProblem.Cause, _ reason: String) async {
         let report = services.withLock { $0.fail(host, cause, at: .now) }
         guard report != .none else { return }
@@ -116,6 +116,6 @@ final class PushSender: Sendable {
 
 extension OutgoingReply {
     /// The pause that the sender asks for, in seconds or until a date (RFC 9110, 10.2.3).
-    /// - now: seconds since 1970.
+    /// - Parameter now: seconds since 1970.
     func retryAfter(now: UInt64) -> Duration { Timestamp.pause(retryAfter: header("Retry-After"), now: now) }
 }

@@ -38,7 +38,7 @@ extension MastodonAPI {
     ///
     /// If there is none, the results are empty, and there is no error. Apps ask this for links that people tap, and open the link in a browser if they get
     /// nothing. Some would show the error first. The search on the page tells the reason.
-    /// - scope: the right that the user must have given to the app. Without it, nothing is found.
+    /// - Parameter scope: the right that the user must have given to the app. Without it, nothing is found.
     /// - Returns: nil if the text is neither, or if nobody is signed in.
     func find(_ text: String, _ call: Call, _ scope: String) async throws -> Results? {
         guard let user = call.user, user.session.scopes.allow(scope) else { return nil }

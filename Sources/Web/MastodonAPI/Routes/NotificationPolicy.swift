@@ -43,7 +43,7 @@ extension MastodonAPI {
 
     private static let oldNames = NotificationPolicy.People.allCases.filter { $0 != .limitedAccounts }
 
-    /// - isOld: whether to use the format of the first version, which had only yes and no.
+    /// - Parameter isOld: whether to use the format of the first version, which had only yes and no.
     private func policy(_ call: Call, _ user: SignedInUser, isOld: Bool) async throws -> Response {
         let actions = microblog.notifications.notificationPolicy(of: user).actions
         let requests = try await microblog.notifications.notificationRequests(of: user)

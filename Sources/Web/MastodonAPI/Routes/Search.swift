@@ -153,7 +153,7 @@ extension MastodonAPI {
     }
 
     /// The accounts for a search that may have asked another instance.
-    /// - found: what that instance has; nil if it was not asked.
+    /// - Parameter found: what that instance has; nil if it was not asked.
     private func accounts(_ found: Results?, like text: String, _ limit: Int, _ call: Call) -> [Account] {
         if let accounts = found?.accounts, !accounts.isEmpty { return accounts }
         // While somebody types a name, it leads nowhere yet, but people whom this server knows may match it. If an app wants only one account, it will take

@@ -38,7 +38,7 @@ struct ThreadRefresh: Equatable {
 
     var header: HTTPFields { [.asyncRefresh: "id=\"\(id)\", retry=\(Self.pause)"] }
 
-    /// - count: the number of posts in the thread now.
+    /// - Parameter count: the number of posts in the thread now.
     func answer(count: Int, now: UInt64) -> JSON {
         let isOver = now < begin || now - begin >= Self.milliseconds
         return [

@@ -63,7 +63,7 @@ extension MastodonAPI {
         return response
     }
 
-    /// - name: the first stream, or nil if the client names its streams later.
+    /// - Parameter name: the first stream, or nil if the client names its streams later.
     private func webSocket(_ call: Call, _ name: String?) async throws -> Response {
         let ticket = try openRequests.enter(.stream, for: call.context.caller.name)
         return try await call.context.webSocket { [microblog, streams, openRequests, heartbeat] socket in

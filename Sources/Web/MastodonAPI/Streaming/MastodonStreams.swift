@@ -158,7 +158,7 @@ package final class MastodonStreams: Sendable {
     }
 
     /// Sends a conversation to people who take part in it. Each of them gets it without themselves.
-    /// - find: returns the conversation as this user sees it, or nil.
+    /// - Parameter find: returns the conversation as this user sees it, or nil.
     private func tellConversation(
         _ listeners: Listeners, _ find: (AccountName) async throws -> Conversation?
     ) async {
@@ -193,7 +193,7 @@ package final class MastodonStreams: Sendable {
 
     // MARK: - Posts
 
-    /// - author: the person who wrote or boosted the post.
+    /// - Parameter author: the person who wrote or boosted the post.
     private func tell(_ name: String, of id: TupleID, by author: AccountName, _ listeners: Listeners) async {
         let wanting = listeners.filter { isShown(id, by: author, to: $0.key) }
         guard !wanting.isEmpty else { return }

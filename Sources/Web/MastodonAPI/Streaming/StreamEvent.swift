@@ -35,7 +35,7 @@ struct StreamEvent {
     private var messages: [[String]: ByteBuffer] = [:]
 
     /// The event for a WebSocket.
-    /// - stream: the client's name for the stream.
+    /// - Parameter stream: the client's name for the stream.
     mutating func message(on stream: [String]) -> ByteBuffer {
         if let message = messages[stream] { return message }
         var bytes = Array("{\"stream\":".utf8)

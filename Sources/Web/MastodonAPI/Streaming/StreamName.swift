@@ -16,9 +16,9 @@ enum StreamName: Hashable, Sendable {
     case list(TupleID, of: AccountName)
     case direct(AccountName)
 
-    /// - name: Mastodon's name, such as `public:local`.
-    /// - tag: the hashtag, for streams that need one.
-    /// - list: the id of the list, for streams that need one.
+    /// - Parameter name: Mastodon's name, such as `public:local`.
+    /// - Parameter tag: the hashtag, for streams that need one.
+    /// - Parameter list: the id of the list, for streams that need one.
     /// - Throws: an error if the name is wrong, or the caller may not read the stream.
     init(_ name: String, tag: String?, list: String?, for call: MastodonAPI.Call) throws {
         switch name {

@@ -30,7 +30,7 @@ struct StreamSession: Sendable {
     }
 
     /// Reads the client's messages until it disconnects.
-    /// - name: the stream that the address names.
+    /// - Parameter name: the stream that the address names.
     func listen(beginningWith name: String?) async {
         // The keys are the names that the client gets with each event.
         var following: [[String]: Followed] = [:]

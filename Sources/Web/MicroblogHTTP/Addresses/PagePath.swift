@@ -45,7 +45,7 @@ package enum PagePath {
     }
 
     /// The page to which a whole URL leads, in any form that this site has ever used; nil if it is not a URL of this site.
-    /// - origin: says by which hosts this site is and was called.
+    /// - Parameter origin: says by which hosts this site is and was called.
     package static func target(of address: String, origin: RequestOrigin) -> Target? {
         guard let scheme = ["https://", "http://"].first(where: { address.lowercased().hasPrefix($0) }) else {
             return nil

@@ -7,8 +7,8 @@ package struct PasswordGuard: Sendable {
     /// A person whose password is checked.
     package enum Claimant: Sendable {
         /// Somebody who signs in.
-        /// - browser: the number of a browser in which this name signed in before. It has its own count, so attempts in
-        ///   other browsers do not lock it out.
+        /// - Parameter browser: the number of a browser in which this name signed in before. It has its own count, so
+        ///   attempts in other browsers do not lock it out.
         case stranger(name: AccountName, browser: String? = nil)
         /// Somebody who is signed in, and must repeat the password.
         case user(SignedInUser)
@@ -22,7 +22,7 @@ package struct PasswordGuard: Sendable {
 
     package init(microblog: Microblog, limits: RequestLimits) { (self.microblog, self.limits) = (microblog, limits) }
 
-    /// - body: must throw `notAllowed` if the password is wrong.
+    /// - Parameter body: must throw `notAllowed` if the password is wrong.
     /// - Throws: 429 after too many wrong passwords; otherwise the closure's error.
     @discardableResult
     package func check<T: Sendable>(
@@ -60,7 +60,7 @@ package struct PasswordGuard: Sendable {
     }
 
     /// Makes an account. Accounts without an invitation are counted.
-    /// - letIn: signs the owner in. It also runs if the form is sent again because a server died during the first time. That could be a guess, and
+    /// - Parameter letIn: signs the owner in. It also runs if the form is sent again because a server died during the first time. That could be a guess, and
     ///   counts as one.
     package func signUp<T: Sendable>(
         as name: AccountName, isInvited: Bool, _ context: RequestContext, _ make: @Sendable () async throws -> Void,

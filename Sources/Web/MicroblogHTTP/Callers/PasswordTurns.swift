@@ -18,7 +18,7 @@ actor PasswordTurns {
     /// The addresses that have a line, each once. The next one is at the front.
     private var order: [String] = []
 
-    /// - atOnce: two, so that the next check is ready when one ends.
+    /// - Parameter atOnce: two, so that the next check is ready when one ends.
     init(
         atOnce: Int = 2, share: Int = GatewayLimits.waitingSignIns, limit: Int = GatewayLimits.waitingSignInsInAll
     ) {

@@ -60,12 +60,12 @@ package struct WebSessions: Sendable {
         return user?.session.kind == .browser ? user : nil
     }
 
-    /// - secret: an empty one deletes the cookie.
+    /// - Parameter secret: an empty one deletes the cookie.
     package func cookie(_ secret: String, _ context: RequestContext) async -> String {
         await cookie(nil, secret, for: secret.isEmpty ? 0 : SessionRecord.browserLifetimeMilliseconds / 1_000, context)
     }
 
-    /// - kind: nil for the cookie by which people are signed in.
+    /// - Parameter kind: nil for the cookie by which people are signed in.
     package func cookie(_ kind: String?, _ value: String, for seconds: UInt64, _ context: RequestContext) async
         -> String
     {

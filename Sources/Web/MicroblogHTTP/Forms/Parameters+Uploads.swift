@@ -26,8 +26,8 @@ package struct UploadedFile: Sendable {
 
 extension Parameters {
     /// Reads a form with pictures, which are written to the disk as they arrive.
-    /// - limit: bytes of the whole body. A longer one is refused, with all its fields.
-    /// - request: the upload's space on the disk. If nil, the files are dropped.
+    /// - Parameter limit: bytes of the whole body. A longer one is refused, with all its fields.
+    /// - Parameter request: the upload's space on the disk. If nil, the files are dropped.
     package static func read(
         _ context: RequestContext, upTo limit: Int, uploadsTo request: UploadSpace.Request?
     ) async throws -> Parameters {

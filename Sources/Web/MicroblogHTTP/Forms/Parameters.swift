@@ -30,7 +30,7 @@ package struct Parameters: Sendable {
         return try Parameters(context, body: try await context.body(upTo: limit))
     }
 
-    /// - body: the request's whole body.
+    /// - Parameter body: the request's whole body.
     package init(_ context: RequestContext, body: [UInt8]) throws {
         self.init(context.query)
         guard !body.isEmpty else { return }

@@ -4,7 +4,7 @@ import Microblog
 extension MessageHTML {
     /// The post's text. If it does not name the topic, a hashtag is added, so that apps and other instances see it,
     /// too. Replies inherit their topic, which readers know from the parent post. `hashtags` has it in any case.
-    /// - parts: those of the text.
+    /// - Parameter parts: those of the text.
     package static func text(
         of post: PostContent, _ parts: [MessagePart], isAnswer: Bool, origin: String
     ) -> String {
@@ -27,7 +27,7 @@ extension MessageHTML {
     }
 
     /// A link to the quoted post, for apps and instances that do not know quotes. All others hide this paragraph.
-    /// - elsewhere: the page of the quoted post, if that is on another instance.
+    /// - Parameter elsewhere: the page of the quoted post, if that is on another instance.
     package static func quoteLink(_ post: PostContent, elsewhere: String? = nil, origin: String) -> String {
         guard let quote = post.quote, quote.isReadable || elsewhere != nil else { return "" }
         let address = elsewhere ?? origin + PagePath.post(quote.post, by: quote.author)

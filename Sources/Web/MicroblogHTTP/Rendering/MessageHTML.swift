@@ -3,7 +3,7 @@ import Microblog
 
 /// Renders a message as HTML: escapes it, and makes links of addresses, topics and names. The stylesheet shows white space as it is.
 package enum MessageHTML {
-    /// - people: the mentioned people. A mention of anybody else stays text.
+    /// - Parameter people: the mentioned people. A mention of anybody else stays text.
     package static func render(_ message: String, people: [Account] = []) -> String {
         MessagePart.parts(of: message).map { part in
             switch part {
@@ -51,7 +51,7 @@ package enum MessageHTML {
     }
 
     /// Renders a message for clients of the Mastodon API, which show it outside our pages. Links are absolute, and elements replace white space.
-    /// - origin: `http://host:port`.
+    /// - Parameter origin: `http://host:port`.
     package static func paragraphs(_ message: String, origin: String, people: [Account] = []) -> String {
         paragraphs(MessagePart.parts(of: message), origin: origin, people: people)
     }

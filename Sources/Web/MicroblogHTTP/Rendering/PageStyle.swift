@@ -1,6 +1,6 @@
 /// The stylesheet as pages contain it, without comments, needless spaces and the zero of `0.5rem`.
 enum PageStyle {
-    /// - style: comments must have their own lines. Quoted texts must not contain braces, fractions, or spaces after punctuation.
+    /// - Parameter style: comments must have their own lines. Quoted texts must not contain braces, fractions, or spaces after punctuation.
     static func packed(_ style: String) -> String {
         let lines = style.split(separator: "\n").map { $0.drop { $0 == " " } }.filter { !$0.hasPrefix("/*") }
         let packed = [" {", "{ ", " }", "} ", "; ", ": ", ", "].reduce(lines.joined()) { text, sign in

@@ -3,8 +3,8 @@ import Pictures
 
 /// Writes pictures of 16 colours as PNG files (ISO/IEC 15948). The files are small, because most rows resemble the rows above them.
 enum PalettePNG {
-    /// - pixels: indexes into the palette, row by row. The width must be even.
-    /// - palette: colours, each as red, green and blue.
+    /// - Parameter pixels: indexes into the palette, row by row. The width must be even.
+    /// - Parameter palette: colours, each as red, green and blue.
     static func file(_ pixels: [UInt8], width: Int, _ palette: [[UInt8]]) -> [UInt8] {
         let height = pixels.count / width
         var rows: [UInt8] = []

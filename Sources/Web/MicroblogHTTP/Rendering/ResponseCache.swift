@@ -39,7 +39,7 @@ package final class ResponseCache<Answer: Sendable>: Sendable {
 
     package init() {}
 
-    /// - revision: the index's current revision.
+    /// - Parameter revision: the index's current revision.
     package func answer(at address: AnswerAddress, revision: UInt64) -> Answer? {
         let found = entries.withLock { entries in
             entries.revision == revision ? entries.answers[address] : nil
@@ -48,7 +48,7 @@ package final class ResponseCache<Answer: Sendable>: Sendable {
         return found.answer
     }
 
-    /// - revision: the index's revision before any data of the response was read.
+    /// - Parameter revision: the index's revision before any data of the response was read.
     package func keep(_ answer: Answer, at address: AnswerAddress, revision: UInt64) {
         entries.withLock { entries in
             if revision > entries.revision { entries = Entries(revision: revision) }

@@ -33,8 +33,8 @@ struct SoftDrawing {
         }
     }
 
-    /// - reach: the greatest distance from the middle at which a pixel can be covered.
-    /// - distance: returns the distance from a point to the edge of the shape, negative within the shape. The point is relative to the middle.
+    /// - Parameter reach: the greatest distance from the middle at which a pixel can be covered.
+    /// - Parameter distance: returns the distance from a point to the edge of the shape, negative within the shape. The point is relative to the middle.
     private mutating func cover(
         _ x: Double, _ y: Double, reach: Double, _ distance: (Double, Double) -> Double,
         _ change: (inout UInt8, UInt8) -> Void

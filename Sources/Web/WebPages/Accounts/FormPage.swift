@@ -140,7 +140,7 @@ enum FormOutcome: Sendable {
 
 extension WebPages {
     /// Reads a form. Checks that the sender is signed in and has the role, and that the form was made for their session.
-    /// - form: the form, if it was read already.
+    /// - Parameter form: the form, if it was read already.
     func submitted(
         _ context: RequestContext, _ form: Parameters? = nil, needs role: Account.Role = .user
     ) async throws -> (form: Parameters, viewer: Viewer, user: SignedInUser) {
@@ -185,8 +185,8 @@ extension WebPages {
 
     /// Performs a form's action, and redirects to a page with the notice. If the user can correct a problem or wait until it is over, shows the form's page
     /// with it instead, and with everything that the user typed.
-    /// - form: the form, if it was read already.
-    /// - role: the lowest role whose people can see the page.
+    /// - Parameter form: the form, if it was read already.
+    /// - Parameter role: the lowest role whose people can see the page.
     func reply(
         to context: RequestContext, _ form: Parameters? = nil, needs role: Account.Role = .user,
         showing page: (Viewer, SignedInUser, FormOutcome) async throws -> Response,

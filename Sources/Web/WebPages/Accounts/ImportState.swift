@@ -24,7 +24,7 @@ struct ImportState: Sendable {
 
     init(done: Int, total: Int) { (self.done, self.total) = (done, total) }
 
-    /// - leftOut: entries that were left out while the file was read, before the import began.
+    /// - Parameter leftOut: entries that were left out while the file was read, before the import began.
     init(_ result: Result<AccountImport, any Error>, _ leftOut: SkippedItems, _ say: Language) {
         var leftOut = leftOut
         switch result {

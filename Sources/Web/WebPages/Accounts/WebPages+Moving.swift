@@ -60,7 +60,7 @@ extension WebPages {
     }
 
     /// Says what stays and what goes before somebody moves away.
-    /// - address: the new account, as the user entered it.
+    /// - Parameter address: the new account, as the user entered it.
     private func confirmation(ofMoveTo address: String, _ viewer: Viewer, _ user: SignedInUser) async -> FormPage {
         let (say, path) = (viewer.say, SettingsPage.moving.rawValue)
         var page = await form(

@@ -56,7 +56,7 @@ extension WebPages {
         }
     }
 
-    /// - pictures: the query parameter. `true` adds the user's pictures, and makes the file an archive.
+    /// - Parameter pictures: the query parameter. `true` adds the user's pictures, and makes the file an archive.
     private func ownData(of user: SignedInUser, pictures: String?, _ context: RequestContext) async throws -> Response {
         guard [nil, "true", "false"].contains(pictures) else {
             throw APIError.malformed("'pictures' is true or false")

@@ -89,7 +89,7 @@ enum ActivityWords {
         }
     }
 
-    /// - detail: for example `reader board bob no more`. Names of people and topics contain no spaces.
+    /// - Parameter detail: for example `reader board bob no more`. Names of people and topics contain no spaces.
     private static func aboutTopic(_ detail: String, _ who: String, _ topic: String, _ say: Language) -> String {
         let isOver = detail.hasSuffix(" no more")
         let name = String(detail.split(separator: " ").dropFirst(2).first ?? "")

@@ -94,7 +94,7 @@ struct FederationView: FramedView {
     var needsSignatures: Bool
     var publishesRules: Bool
 
-    /// - edited: the rule that the admin changes; nil for a new one.
+    /// - Parameter edited: the rule that the admin changes; nil for a new one.
     init(
         frame: Frame, tabs: [PageTab], token: String, problem: String?, _ overview: FederationOverview,
         _ list: RuleList, like sought: String, edited: HostRule?, now: UInt64, _ say: Language

@@ -139,7 +139,7 @@ extension WebPages {
         ("suspend", .suspended), ("restore", .active),
     ]
 
-    /// - isReported: whether a suspension also resolves the reports about the person.
+    /// - Parameter isReported: whether a suspension also resolves the reports about the person.
     func set(
         _ standing: Account.Standing, _ context: RequestContext, _ user: SignedInUser, _ form: Parameters,
         isReported: Bool = false

@@ -178,7 +178,8 @@ extension WebPages {
     }
 
     /// Shows the list of backups only to somebody who has the secret.
-    /// - body: what to do with the secret. If it begins a restore, the response leads to the page that waits for it.
+    /// - Parameter body: what to do with the secret. If it begins a restore, the response leads to the page that waits
+    ///   for it.
     private func restoreForm(
         _ context: RequestContext, _ viewer: Viewer, secret: String, _ body: @Sendable () async throws -> Void
     ) async throws -> Response {

@@ -77,8 +77,8 @@ extension WebPages {
         try await federationPage([:], viewer, outcome)
     }
 
-    /// - query: `q` is a text that the admin looks for among the rules, `after` the last instance on the page before,
-    ///   and `rule` the one to change.
+    /// - Parameter query: `q` is a text that the admin looks for among the rules, `after` the last instance on the page
+    ///   before, and `rule` the one to change.
     private func federationPage(
         _ query: [String: String], _ viewer: Viewer, _ outcome: FormOutcome
     ) async throws -> Response {

@@ -77,7 +77,7 @@ struct StorageRoom: Sendable {
     /// Whether an admin should free some space.
     let isLow: Bool
 
-    /// - bytes: the free space, or nil if it is not known yet.
+    /// - Parameter bytes: the free space, or nil if it is not known yet.
     init(_ bytes: UInt64?, _ status: ClusterStatus, _ say: Language) {
         isFull = bytes == 0
         isLow = bytes.map { $0 < Self.least } ?? false

@@ -52,7 +52,7 @@ struct QuorumView: Sendable {
         self.state = state.rawValue
     }
 
-    /// - spare: how many servers can fail.
+    /// - Parameter spare: how many servers can fail.
     private static func healthy(_ count: Int, spare: Int, _ say: Language) -> String {
         guard count > 1 else {
             return say("There is one server. If it fails, nobody can read or post until it is back.")
@@ -66,7 +66,7 @@ struct QuorumView: Sendable {
         return say("All \(count) servers answer.") + " " + outlook
     }
 
-    /// - spare: how many more servers can fail.
+    /// - Parameter spare: how many more servers can fail.
     private static func rest(_ spare: Int, _ say: Language) -> String {
         switch spare {
         case ..<1: say("If another one fails, nothing can be posted until one is back.")

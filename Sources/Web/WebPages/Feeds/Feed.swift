@@ -125,7 +125,7 @@ extension WebPages {
     }
 
     /// Shows only posts that everybody can read, because feed readers are not signed in.
-    /// - tab: the tab of a person's page.
+    /// - Parameter tab: the tab of a person's page.
     func feed(
         _ timeline: Timeline, _ kind: FeedKind, _ context: RequestContext, _ tab: PersonTab = .posts
     ) async throws -> Response {

@@ -48,7 +48,7 @@ extension WebPages {
     }
 
     /// Saves a filter, and leads to the list of all filters. If there is a problem, the form is shown again with what the user typed.
-    /// - new: nil for the filter that the address names.
+    /// - Parameter new: nil for the filter that the address names.
     private func save(
         _ context: RequestContext, _ new: PostFilter?,
         _ body: (PostFilter, Parameters, SignedInUser) async throws -> Void

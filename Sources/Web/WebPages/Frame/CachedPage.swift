@@ -14,7 +14,7 @@ struct CachedPage: Sendable {
     /// The page without a form, which is the same for all; nil for other pages.
     private let whole: SharedBody?
 
-    /// - empty: the response without its body.
+    /// - Parameter empty: the response without its body.
     init(_ html: String, of empty: Response) {
         var headers = empty.headers
         headers[.contentLength] = nil

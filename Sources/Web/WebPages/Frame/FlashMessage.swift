@@ -78,7 +78,7 @@ struct FlashMessage: Sendable {
 extension WebPages {
     private static let noticeSeconds: UInt64 = 60
 
-    /// - response: the redirect to the page that shows the notice.
+    /// - Parameter response: the redirect to the page that shows the notice.
     func send(
         _ notice: FlashMessage, with response: Response, to user: SignedInUser, _ context: RequestContext
     ) async throws -> Response {

@@ -83,7 +83,7 @@ protocol FramedView: Sendable {
 }
 
 extension WebPages {
-    /// - path: the page's own path, for the links to the same page of other servers.
+    /// - Parameter path: the page's own path, for the links to the same page of other servers.
     func frame(
         _ title: String, at path: String, _ viewer: Viewer, place: Frame.Place? = nil, banner: String? = nil
     ) async -> Frame {
@@ -174,7 +174,7 @@ extension Frame {
 
 extension Avatar {
     /// The address of a person's avatar.
-    /// - isLarge: whether it is shown larger than beside a post.
+    /// - Parameter isLarge: whether it is shown larger than beside a post.
     static func url(of account: Account, isLarge: Bool = false) -> String {
         account.remoteAvatar ?? account.shownProfile.avatar.map { "/media/\($0)\(isLarge ? "" : "/small")" }
             ?? "/avatars/\(PercentCoding.encode(account.name.text)).png"

@@ -21,8 +21,8 @@ struct LinkPreview: Sendable {
 
 extension LinkPreview {
     /// The preview of a list of posts.
-    /// - origin: the beginning of this site's addresses.
-    /// - description: the site's description.
+    /// - Parameter origin: the beginning of this site's addresses.
+    /// - Parameter description: the site's description.
     init(
         _ timeline: Timeline, _ words: (path: String, title: String), _ microblog: Microblog, _ origin: String,
         description: String, _ say: Language

@@ -81,7 +81,7 @@ struct SentForm: Sendable {
         }
     }
 
-    /// - value: as it is in the page.
+    /// - Parameter value: as it is in the page.
     private func has(_ name: String, _ value: String?) -> Bool {
         values.contains { $0.name == name && MessageHTML.escape($0.value) == value ?? "" }
     }

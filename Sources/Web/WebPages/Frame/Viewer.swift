@@ -68,7 +68,7 @@ extension WebPages {
     }
 
     /// Adds a page for signed-in people.
-    /// - role: the lowest role whose people can open the page.
+    /// - Parameter role: the lowest role whose people can open the page.
     func onPage(
         _ routes: inout Routes, _ pattern: String, needs role: Account.Role, by threads: Routes.Threads? = nil,
         _ answer: @escaping @Sendable (RequestContext, Viewer, SignedInUser) async throws -> Response
@@ -79,7 +79,7 @@ extension WebPages {
         }
     }
 
-    /// - form: the form that was sent, if any.
+    /// - Parameter form: the form that was sent, if any.
     /// - Throws: a redirect to the sign-in page, which leads back here, or to the page with the form; 403 if the user's role is lower than `role`.
     func signedIn(
         _ context: RequestContext, sending form: Parameters? = nil, needs role: Account.Role = .user

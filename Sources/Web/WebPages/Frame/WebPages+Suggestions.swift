@@ -80,7 +80,7 @@ extension WebPages {
         return view.pictureForm == nil && view.suggestions == nil ? nil : view
     }
 
-    /// - back: the page to which the buttons lead back.
+    /// - Parameter back: the page to which the buttons lead back.
     func suggestions(_ viewer: Viewer, back: String) -> Suggestions? {
         let (reader, timelines) = (viewer.user?.name, microblog.timelines)
         let people =

@@ -45,7 +45,7 @@ extension WebPages {
         return TupleID(id)
     }
 
-    /// - typed: the form that the user sent. The page shows it again if there is a problem with it.
+    /// - Parameter form: the form that the user sent. The page shows it again if there is a problem with it.
     private func listsPage(
         _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome, typed form: Parameters? = nil
     ) async -> Response {

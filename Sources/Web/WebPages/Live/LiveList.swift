@@ -15,7 +15,7 @@ enum LiveList: Sendable {
     case messages(UInt64?)
 
     /// The address that reports posts newer than `newest`.
-    /// - newest: the newest post on the page, or nil if there is none.
+    /// - Parameter newest: the newest post on the page, or nil if there is none.
     func address(from newest: UInt64?) -> String { "/live?\(query)&from=\(newest ?? 0)" }
 
     private var query: String {

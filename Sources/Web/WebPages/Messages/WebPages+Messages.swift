@@ -198,7 +198,7 @@ extension WebPages {
         return (people, problems)
     }
 
-    /// - origin: people may also write `bob@here`.
+    /// - Parameter origin: people may also write `bob@here`.
     /// - Throws: the reason in words if there is no such person.
     private func recipient(
         _ text: String, _ origin: RequestOrigin, _ viewer: Viewer
@@ -218,7 +218,7 @@ extension WebPages {
 
 extension Status {
     /// The same post without the names at its beginning that only say to whom it goes.
-    /// - people: everybody in the conversation.
+    /// - Parameter people: everybody in the conversation.
     func withoutNames(of people: [Account]) -> Status {
         guard case .post(var post) = content else { return self }
         let keys = Set(people.map(\.name.key))

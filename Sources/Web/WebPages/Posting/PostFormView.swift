@@ -97,7 +97,7 @@ struct PostFormView: Sendable {
 }
 
 extension Visibility {
-    /// - isPrivate: whether the post replies to a direct post. Then it cannot be for more people by accident.
+    /// - Parameter isPrivate: whether the post replies to a direct post. Then it cannot be for more people by accident.
     static func choices(chosen: Visibility, isPrivate: Bool = false, _ say: Language) -> [Choice] {
         allCases.filter { !isPrivate || $0 == .direct }.map {
             .init(value: $0.rawValue, label: $0.label(say), isChosen: $0 == chosen)

@@ -256,7 +256,7 @@ extension WebPages {
 
     // MARK: The form again
 
-    /// - others: problems that only the microblog can find.
+    /// - Parameter others: problems that only the microblog can find.
     private func refused(
         _ entered: Entered, _ problems: [PostError], pictures: [String] = [], others: [String] = [], _ viewer: Viewer,
         status: HTTPResponse.Status = .unprocessableContent

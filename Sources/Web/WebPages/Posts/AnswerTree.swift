@@ -6,8 +6,8 @@ import TupleSpace
 struct AnswerTree {
     private(set) var entries: [(status: Status, depth: Int)] = []
 
-    /// - answers: all replies below the post, the oldest first. Replies to a post that is deleted or hidden from the
-    ///   reader go to the first level.
+    /// - Parameter answers: all replies below the post, the oldest first. Replies to a post that is deleted or hidden
+    ///   from the reader go to the first level.
     init(_ answers: [Status], to post: TupleID) {
         let known = Set(answers.map(\.id))
         var children: [TupleID: [Status]] = [:]
@@ -28,7 +28,7 @@ struct AnswerTree {
     static let deepest = 4
 
     /// The items of a list, in which each post contains the list of its replies. Readers can fold these lists.
-    /// - answer: returns the HTML of one reply.
+    /// - Parameter answer: returns the HTML of one reply.
     func html(_ say: Language, _ answer: (Status, _ depth: Int) -> String) -> String {
         // The ends of the lists that are open, the innermost last.
         var (html, ends) = ("", [String]())
@@ -48,7 +48,7 @@ struct AnswerTree {
         return html + ends.reversed().map { "</li>" + $0 }.joined()
     }
 
-    /// - count: the number of posts in the list and below them. A single post is not worth folding.
+    /// - Parameter count: the number of posts in the list and below them. A single post is not worth folding.
     private static func list(of count: Int, _ say: Language) -> (start: String, end: String) {
         guard count > 1 else { return ("<ol>", "</ol>") }
         let label = say("\(count) replies")

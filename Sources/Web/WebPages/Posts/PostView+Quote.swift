@@ -6,7 +6,7 @@ import TupleSpace
 
 /// The quoted post below a post, and the reader's actions on quotes.
 extension PostView {
-    /// - filters: the reader's filters for this place apply to the quoted post, too.
+    /// - Parameter filters: the reader's filters for this place apply to the quoted post, too.
     mutating func addQuote(
         of post: PostContent, _ clock: ClusterClock, viewer: Viewer, in filters: PostFilter.Place?
     ) {

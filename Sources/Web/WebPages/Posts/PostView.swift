@@ -134,7 +134,7 @@ struct PostView: Sendable {
     var place: Place
     var say: Language
 
-    /// - filters: the reader's filters for this place apply to the post. nil applies none.
+    /// - Parameter filters: the reader's filters for this place apply to the post. nil applies none.
     init(
         _ status: Status, _ clock: ClusterClock, back: String, viewer: Viewer,
         in filters: PostFilter.Place? = .public, as place: Place = .list
@@ -236,8 +236,8 @@ struct PostView: Sendable {
     /// Buttons in the menu.
     var more: [Mark] = []
 
-    /// - isInline: whether a drawn avatar is a part of the page. The browsers of readers who are signed in know most
-    ///   avatars already.
+    /// - Parameter isInline: whether a drawn avatar is a part of the page. The browsers of readers who are signed in
+    ///   know most avatars already.
     private static func face(of account: Account, isInline: Bool) -> String {
         let isDrawn = account.shownProfile.avatar == nil && account.remoteAvatar == nil
         if isInline, isDrawn { return Avatar.inline(for: account.name.text) }

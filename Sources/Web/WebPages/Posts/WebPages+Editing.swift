@@ -47,7 +47,7 @@ extension WebPages {
         return details
     }
 
-    /// - back: the page from which the author came.
+    /// - Parameter back: the page from which the author came.
     private func editForm(_ status: Status, _ viewer: Viewer, back: String?) async -> FormPage {
         let (path, say, post) = ("/posts/\(status.id)", viewer.say, status.original.post)
         var message = FormPage.Field(

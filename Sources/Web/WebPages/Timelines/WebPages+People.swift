@@ -183,7 +183,7 @@ extension WebPages {
         return person
     }
 
-    /// - tab: the current tab, which is there in any case.
+    /// - Parameter tab: the current tab, which is there in any case.
     private func tabs(of name: AccountName, on tab: PersonTab?) -> [PersonTab] {
         let hidden: [PersonTab] = microblog.accounts.preferences(of: name).showsMedia ? [] : [.pictures]
         let tabs = PersonTab.usual.filter { $0 == tab || !hidden.contains($0) }

@@ -123,7 +123,7 @@ extension WebPages {
 
     // MARK: - People and topics
 
-    /// - only: `people` or `topics` for many of them alone; nil for a few of each.
+    /// - Parameter only: `people` or `topics` for many of them alone; nil for a few of each.
     private func findNames(
         _ text: String, only: String?, in view: inout SearchView, _ context: RequestContext, _ viewer: Viewer
     ) {

@@ -28,7 +28,7 @@ extension WebPages {
         routes.on(.get, "/topics/:topic", by: .shared) { try await timeline(.topic($0.parameter("topic")), $0) }
     }
 
-    /// - tab: the tab of a person's page, or nil for other timelines.
+    /// - Parameter tab: the tab of a person's page, or nil for other timelines.
     func timeline(_ timeline: Timeline, _ context: RequestContext, _ tab: PersonTab? = nil) async throws -> Response {
         let wanted = try Self.page(context)
         let status = await cluster.snapshot()
@@ -244,7 +244,7 @@ private struct TimelineWords {
     var emptyText: String
     var path: String
 
-    /// - isKnown: whether there is such a person or topic. Otherwise, the name comes only from the address, which anybody can write. The page then
+    /// - Parameter isKnown: whether there is such a person or topic. Otherwise, the name comes only from the address, which anybody can write. The page then
     ///   quotes the name, so that it does not look like the site's own words.
     init(_ timeline: Timeline, isKnown: Bool, _ site: Site, _ say: Language) {
         path = timeline.path ?? "/"

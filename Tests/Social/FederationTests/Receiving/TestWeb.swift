@@ -37,7 +37,7 @@ struct TestWeb {
         name(person.name, at: person.host, person.id)
     }
 
-    /// - name: the subject of the response.
+    /// - Parameter name: the subject of the response.
     mutating func name(_ name: String, at host: String, _ id: String, asked: String? = nil) {
         let user = name.split(separator: "@")[0]
         self["https://\(host)/.well-known/webfinger?resource=acct:\(asked ?? "\(user)@\(host)")"] = """

@@ -16,7 +16,7 @@ struct DeliveryResponseTests {
 
     private func id(_ number: Int) -> UInt64 { Self.start << 16 + UInt64(number) }
 
-    /// - person: nil for a post.
+    /// - Parameter person: nil for a post.
     private func entry(_ number: Int, _ action: OutboxEntry.Action = .accept, to person: String?) -> OutboxEntry {
         var entry = OutboxEntry(
             person == nil ? .post : action, by: "ada", isByServer: true, id: id(number), object: UInt64(number))
@@ -28,7 +28,7 @@ struct DeliveryResponseTests {
         scheduler.begin(at: time, Everybody()).map { Int($0.entry.id - id(0)) }
     }
 
-    /// - status: 0 if the instance is unreachable.
+    /// - Parameter status: 0 if the instance is unreachable.
     private func finish(
         _ scheduler: inout DeliveryScheduler, _ number: Int, _ status: Int = 202, at time: UInt64 = start
     ) {

@@ -112,7 +112,7 @@ extension FederatedGateway {
             ]))
     }
 
-    /// - isForLong: whether the person does not follow again at once.
+    /// - Parameter isForLong: whether the person does not follow again at once.
     func unfollow(isForLong: Bool) {
         let (own, other) = (site.person, site.other.fullName)
         run(

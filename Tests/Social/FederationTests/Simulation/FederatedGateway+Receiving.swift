@@ -11,7 +11,7 @@ extension FederatedGateway {
     /// The sender repeats an activity that cannot be checked in this time.
     private static let timeout: UInt64 = 10_000
 
-    /// - answer: called with the status, unless this server dies first.
+    /// - Parameter answer: called with the status, unless this server dies first.
     func receive(_ body: [UInt8], _ answer: @escaping (Int) -> Void) {
         guard isReady, let document = Documents.parse(body), let activity = IncomingActivity(document) else { return }
         hear(from: RemotePerson.host(of: activity.actor))

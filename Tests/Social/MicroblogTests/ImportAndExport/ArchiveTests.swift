@@ -47,13 +47,13 @@ struct ArchiveTests {
         """
     }
 
-    /// - script: writes to `output` what `files` has.
+    /// - Parameter script: writes to `output` what `files` has.
     private func made(by script: String, folder: String = "") throws -> [UInt8] {
         let file = try file(by: "output = io.BytesIO()\n\(script)sys.stdout.buffer.write(output.getvalue())", folder)
         return try file.bytes()
     }
 
-    /// - script: writes it to its standard output.
+    /// - Parameter script: writes it to its standard output.
     private func file(by script: String, _ folder: String = "") throws -> TemporaryFile {
         let head = """
             import io, json, sys, tarfile, zipfile

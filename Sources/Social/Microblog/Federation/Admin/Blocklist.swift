@@ -227,7 +227,7 @@ package struct Blocklist: Sendable {
     // MARK: - Export
 
     /// The rules for instances as Mastodon exports and imports them. It knows no rules for single people.
-    /// - isForAllowed: whether to write the list of allowed instances, which is a file of its own.
+    /// - Parameter isForAllowed: whether to write the list of allowed instances, which is a file of its own.
     package static func text(_ rules: [HostRule], isForAllowed: Bool = false) -> String {
         let rules = rules.filter { !$0.host.contains("@") && ($0.kind == .allow) == isForAllowed }
         let head =

@@ -4,8 +4,8 @@ import TupleSpace
 
 extension FederationAdmin {
     /// The state of federation, read from the cluster. The program need not have an index.
-    /// - servers: the names of the cluster's members, if the caller knows them: see `turnOn`.
-    /// - cluster: the id of the cluster. A server knows it by itself.
+    /// - Parameter servers: the names of the cluster's members, if the caller knows them: see `turnOn`.
+    /// - Parameter cluster: the id of the cluster. A server knows it by itself.
     package func overview(among servers: [String]? = nil, in cluster: String? = nil) async throws -> FederationOverview
     {
         var overview = FederationOverview()

@@ -28,7 +28,7 @@ extension FederationAdmin {
     private static let refusalsAtOnce = 400
 
     /// Adds to the counts of refusals that admins see.
-    /// - refusals: what this server has counted since the last call.
+    /// - Parameter refusals: what this server has counted since the last call.
     package func add(_ refusals: [RefusalRecord]) async throws {
         for attempt in 0..<4 {
             let steps = try await steps(toAdd: refusals)

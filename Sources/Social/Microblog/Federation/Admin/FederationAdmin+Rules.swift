@@ -33,7 +33,7 @@ extension FederationAdmin {
     }
 
     /// Changes the given parts of an instance's rule, and keeps the rest.
-    /// - host: as people type or paste it.
+    /// - Parameter host: as people type or paste it.
     /// - Returns: the new rule. It keeps its id.
     @discardableResult
     package func change(

@@ -4,8 +4,10 @@ import TupleSpace
 
 /// How admins and operators turn federation on and off.
 extension FederationAdmin {
-    /// - servers: the names of the cluster's members. Without them, the addresses of former members count, too.
-    /// - isOnlyForAllowed: whether only allowed instances may federate with this site; nil to leave this as it was.
+    /// - Parameter servers: the names of the cluster's members. Without them, the addresses of former members count,
+    ///   too.
+    /// - Parameter isOnlyForAllowed: whether only allowed instances may federate with this site; nil to leave this as
+    ///   it was.
     /// - Throws: `invalid` with the first problem that must be solved. It also throws if the address would change.
     package func turnOn(
         by user: SignedInUser, among servers: [String]? = nil, isOnlyForAllowed: Bool? = nil
@@ -16,7 +18,7 @@ extension FederationAdmin {
     }
 
     /// The same for an operator. The program need not have an index.
-    /// - address: the site's address, if the servers have different ones.
+    /// - Parameter address: the site's address, if the servers have different ones.
     package func turnOn(
         byOperator name: AccountName, at address: String? = nil, isOnlyForAllowed: Bool? = nil
     ) async throws {
@@ -131,7 +133,7 @@ extension FederationAdmin {
     }
 
     /// The different addresses that the servers have, the latest first.
-    /// - servers: nil for all servers that ever had one.
+    /// - Parameter servers: nil for all servers that ever had one.
     private func servedAddresses(of servers: [String]?) async throws -> [String] {
         let found = try await server.readAllPages(ServedAddress.template, from: BlogSpaces.settings)
         var latest: [String: (id: TupleID, address: String)] = [:]

@@ -25,7 +25,7 @@ extension InboxService {
     }
 
     /// A post with the content of a note; nil if no local user may read it.
-    /// - uri: the address of the parent post if that is remote.
+    /// - Parameter uri: the address of the parent post if that is remote.
     func post(
         from note: Note, answering answered: KnownPost?, at uri: String?, by person: RemotePerson
     ) -> Post? {

@@ -14,7 +14,7 @@ extension InboxService {
     // MARK: - Fetched posts
 
     /// Stores posts that were fetched, and not sent to this site. They notify nobody.
-    /// - notes: the oldest first, so that a reply finds its parent.
+    /// - Parameter notes: the oldest first, so that a reply finds its parent.
     /// - Returns: the posts' local ids, also of those that were known; nil for a post that cannot be stored.
     package func store(_ notes: [FetchedNote]) async throws -> [TupleID?] {
         // An index that is being built may lack the replies to these posts.

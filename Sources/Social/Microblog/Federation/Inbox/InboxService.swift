@@ -164,7 +164,7 @@ package struct InboxService: BlogService {
     }
 
     /// Whether a follow must wait until the followed person accepts it. Adds a step that fails if the person has just changed their mind.
-    /// - follow: the id of the follow; nil for a new one.
+    /// - Parameter follow: the id of the follow; nil for a new one.
     private func mustWait(
         _ follow: TupleID?, of followed: AccountName, by follower: AccountName, _ transaction: inout BlogTransaction
     ) async throws(Failure) -> Bool {

@@ -28,7 +28,7 @@ extension FederationMaintenance {
 
     /// Deletes the oldest remote posts, with the facts about them, until both limits hold. Posts with replies, likes,
     /// boosts or bookmarks are deleted last.
-    /// - memory: bytes, as `RemotePostTable` estimates them.
+    /// - Parameter memory: bytes, as `RemotePostTable` estimates them.
     func forgetPosts(beyond count: Int, memory: Int = .max) async throws {
         var excess = index.read {
             (count: $0.federation.posts.count - count, memory: $0.federation.posts.memory - memory)

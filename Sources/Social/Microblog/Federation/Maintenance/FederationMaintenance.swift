@@ -170,7 +170,7 @@ struct FederationMaintenance: BlogService {
     // MARK: - Limits
 
     /// Prunes the oldest remote data that exceeds a limit. Writes nothing otherwise.
-    /// - now: milliseconds since 1970.
+    /// - Parameter now: milliseconds since 1970.
     func prune(at now: UInt64) async throws {
         for id in index.read(\.peopleToForget) { _ = try await server.take(TupleID(id), from: FederationSpaces.people) }
         let marks = Template([.type(.bytes)])

@@ -33,7 +33,7 @@ extension OutboxService {
     }
 
     /// A local post, if other instances may know of it. Private topics and posts without an account are left out.
-    /// - isSent: whether the post will be sent to its recipients. Imported posts are not. If false, anybody may fetch it, so it must be for everybody.
+    /// - Parameter isSent: whether the post will be sent to its recipients. Imported posts are not. If false, anybody may fetch it, so it must be for everybody.
     /// - Throws: `notReady` if this server's index does not have the post yet. Try again later: the post must not get lost.
     package func publicPost(_ id: TupleID, isSent: Bool) async throws -> Status? {
         if index.read({ $0.posts[id.rawValue] == nil }) {

@@ -61,7 +61,7 @@ package struct OutboxService: BlogService {
         return (stored.compactMap { OutboxEntry($0) }, hosts, late, news)
     }
 
-    /// - newest: the last activity that the scheduler knows already.
+    /// - Parameter newest: the last activity that the scheduler knows already.
     private func forward(
         entriesAfter newest: TupleID, from start: Position, _ news: AsyncStream<OutgoingNews>.Continuation
     ) async throws {
@@ -107,7 +107,7 @@ package struct OutboxService: BlogService {
 
     /// Whether a server must take `claimToSend`: an activity is newer than the `SettledRecord`, a retry is due, or an
     /// unreachable instance has sent something. It reads only this server's data.
-    /// - now: milliseconds since 1970.
+    /// - Parameter now: milliseconds since 1970.
     package func hasWork(at now: UInt64) async throws -> Bool {
         // An index that is being built does not know all recipients.
         guard index.isCurrent else { return false }

@@ -10,8 +10,8 @@ import TupleSpace
 /// The accounts that moderators see in apps, and the actions that they can take. Mastodon calls this the admin API.
 extension MastodonAPI {
     /// A route for moderators.
-    /// - scope: without `admin:`, such as `read:accounts`. The user's role counts only here: on other routes, apps have
-    ///   the rights of ordinary users.
+    /// - Parameter scope: without `admin:`, such as `read:accounts`. The user's role counts only here: on other routes,
+    ///   apps have the rights of ordinary users.
     func onModeration(
         _ routes: inout Routes, _ method: HTTPRequest.Method, _ path: String, needs scope: String,
         _ answer: @escaping @Sendable (Call, SignedInUser) async throws -> Response

@@ -33,7 +33,7 @@ extension MastodonAPI {
         }
     }
 
-    /// - change: makes a change of the parameters. Its second argument is the present rule, if there is one.
+    /// - Parameter change: makes a change of the parameters. Its second argument is the present rule, if there is one.
     private func add(
         _ list: String, to routes: inout Routes, isForAllowed: Bool,
         _ json: @escaping @Sendable (StoredRule, Call) -> JSON,
