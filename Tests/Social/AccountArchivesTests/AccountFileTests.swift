@@ -87,7 +87,7 @@ struct AccountFileTests {
         #expect(HTMLText.text(of: "1 < 2 &copy; &#x41;&#66; & more") == "1 < 2 © AB & more")
     }
 
-    @Test("a Mastodon post keeps its warning, its language, whom it is for, and what it answers")
+    @Test("a Mastodon post keeps its warning, its language, whom it is for, and its parent")
     func mastodonPost() throws {
         let file = Self.outbox(
             Self.note(
@@ -198,7 +198,7 @@ struct AccountFileTests {
         throw CancellationError()
     }
 
-    @Test("Twitter's long posts are whole, with what they quote and whom they answer")
+    @Test("Twitter's long posts are whole, with what they quote and whom they reply to")
     func longTweets() throws {
         let start = Self.start
         let link = #"{"url":"https://t.co/a","expanded_url":"https://twitter.com/bob/status/5"}"#

@@ -122,7 +122,7 @@ struct AccountListTests {
         #expect(reader.export.bookmarks.map(\.id) == ["12", "13"])
     }
 
-    @Test("people elsewhere stay on the list if people here can follow them")
+    @Test("remote users stay on the list if local users can follow them")
     func elsewhere() throws {
         var reader = AccountFileReader(address: "https://here.example")
         reader.isFederated = true
@@ -132,7 +132,7 @@ struct AccountListTests {
         #expect(reader.leftOut.reasons.map(\.count) == [1])
     }
 
-    @Test("blocked servers are taken if people here can follow others there")
+    @Test("blocked instances are imported if the site federates")
     func servers() throws {
         func read(_ text: String, name: String = "blocked_domains.csv") throws -> [String] {
             var reader = AccountFileReader(address: "https://here.example")

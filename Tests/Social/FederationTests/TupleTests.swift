@@ -9,7 +9,7 @@ struct TupleTests {
         StoredTuple(id: TupleID(id), tuple: Tuple(fields))
     }
 
-    @Test("an act is read as it was written")
+    @Test("an outbox entry is read as it was written")
     func entries() {
         var like = OutboxEntry(.like, by: "ada", id: 9, object: 7)
         like.post = 5
@@ -20,7 +20,7 @@ struct TupleTests {
         #expect(accept.fields[0] == .string(Credential.serverName))
     }
 
-    @Test("users cannot write acts that only servers may write", arguments: OutboxEntry.Action.allCases)
+    @Test("users cannot write outbox entries that only servers may write", arguments: OutboxEntry.Action.allCases)
     func forged(_ action: OutboxEntry.Action) {
         let fields = OutboxEntry(action, by: "ada", object: 7).fields
         #expect((OutboxEntry(stored(fields)) == nil) == action.isForServers)
@@ -59,7 +59,7 @@ struct TupleTests {
         #expect(ProxiedPicture.url(parts[1], signature: "x" + parts[2].dropFirst(), secret: secret) != url)
     }
 
-    @Test("ids of people and posts here are recognized")
+    @Test("ids of local users and posts are recognized")
     func addresses() throws {
         let site = try #require(SiteAddress("https://blog.example"))
         #expect(site.target(of: site.person("ada")) == .person("ada") && site.target(of: site.post(7)) == .post(7))

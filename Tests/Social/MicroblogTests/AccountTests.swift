@@ -119,7 +119,7 @@ struct AccountTests {
 
     // MARK: - Sessions
 
-    @Test("who signs out, is suspended or changes the password is signed out at once, everywhere that is meant")
+    @Test("a user who signs out, is suspended or changes the password loses the right sessions at once")
     func sessions() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
@@ -166,7 +166,7 @@ struct AccountTests {
         }
     }
 
-    @Test("what operators made for somebody ends, too, with their rights or their password, and it is said how much")
+    @Test("tokens that operators made for a user end with the user's role or password, and are counted")
     func operatorsTokens() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
@@ -203,7 +203,7 @@ struct AccountTests {
         }
     }
 
-    @Test("whoever loses a role loses their keys, however their name is written")
+    @Test("a user who loses a role loses their keys, however their name is written")
     func roleByOtherCapitals() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
@@ -299,7 +299,7 @@ struct AccountTests {
         #expect(!Scopes("read write").allow("admin:read") && !Scopes("admin:read").allow("read"))
     }
 
-    @Test("whoever leaves takes everything along but their name")
+    @Test("deleting an account removes everything but its name")
     func leaving() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))

@@ -129,7 +129,7 @@ extension Transaction.Alternative {
 
 @Suite("Public actions")
 struct LocalActionTests {
-    @Test("A public change without an action is a fault", arguments: [BlogSpaces.posts, BlogSpaces.accounts])
+    @Test("A public change without a LocalAction is a fault", arguments: [BlogSpaces.posts, BlogSpaces.accounts])
     func unnamed(_ space: String) async throws {
         let database = TestMicroblog().microblog.database
         let written = Transaction.Step.write([.string("a")], to: space)
@@ -142,7 +142,7 @@ struct LocalActionTests {
         await withKnownIssue { try await database.commitIfMatched(BlogTransaction(if: read, [replaced])) }
     }
 
-    @Test("Private changes need no action")
+    @Test("Private changes need no LocalAction")
     func notPublic() async throws {
         let database = TestMicroblog().microblog.database
         try await database.commit(BlogTransaction([.write([.string("a")], to: BlogSpaces.own)]))

@@ -193,7 +193,7 @@ struct BackupTests {
         }
     }
 
-    @Test("The warning about an old backup comes although the disk with the backups never answers")
+    @Test("The warning about an old backup comes although the disk with the backups hangs")
     func hungDisk() async throws {
         let store = CountedBackups()
         store.hangs.withLock { $0 = true }
@@ -210,7 +210,7 @@ struct BackupTests {
         }
     }
 
-    @Test("Whoever downloads a backup hears that the disk does not answer")
+    @Test("A download of a backup reports that the disk does not respond")
     func hungDownload() async throws {
         let (store, blog) = (CountedBackups(), TestMicroblog().microblog)
         let service = BackupService(

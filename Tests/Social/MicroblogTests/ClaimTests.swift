@@ -134,7 +134,7 @@ struct ClaimTests {
         #expect(await turns(finished).isEmpty)
     }
 
-    @Test("Work that failed is tried again less and less often, until the patience ends")
+    @Test("Work that failed is tried again less and less often, until the timeout")
     func timeout() async throws {
         #expect(await turns(TestMicroblog(), answers: [false, false, true]) == [0, 5, 15])
         let never = Array(repeating: false, count: 100)

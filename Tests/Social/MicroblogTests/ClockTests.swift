@@ -64,7 +64,7 @@ struct ClockTests {
         }
     }
 
-    @Test("Polls take votes until their end, and tell of it then")
+    @Test("Polls take votes until their end, and notify then")
     func polls() async throws {
         try await use { test, time, bob, _ in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
@@ -81,7 +81,7 @@ struct ClockTests {
         }
     }
 
-    @Test("What was written elsewhere stands where it belongs, and comes once")
+    @Test("An imported post is sorted by its own time, and is imported once")
     func imports() async throws {
         try await use { test, time, bob, during in
             let blog = test.microblog
@@ -102,7 +102,7 @@ struct ClockTests {
         }
     }
 
-    @Test("A post for later waits while a server does not know what time it is")
+    @Test("A scheduled post waits while a server does not know what time it is")
     func later() async throws {
         let time = Time()
         try await TestMicroblog.use(clock: ClusterClock { time.now }) { test in

@@ -35,7 +35,7 @@ struct ConversationTests {
         }
     }
 
-    @Test("of any length are found in time, and one more answer is no new one")
+    @Test("of any length are found in time, and one more reply is no new one")
     func longThreads() {
         var state = BlogIndex.State()
         let author = Int32(state.number(of: "mallory"))
@@ -85,7 +85,7 @@ struct ConversationTests {
         }
     }
 
-    @Test("are shown with all posts, also after one of them is deleted, and answered where they began")
+    @Test("are shown with all posts, also after one of them is deleted, and new posts reply to the first")
     func whole() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))

@@ -3,7 +3,7 @@ import Federation
 import Testing
 import TupleSpace
 
-@Suite("Follows that wait for an answer")
+@Suite("Follows that wait for approval")
 struct FollowRequestTests {
     private func approve(_ isSet: Bool, _ blog: Microblog, as user: SignedInUser) async throws {
         var preferences = blog.accounts.preferences(of: user.name)
@@ -20,7 +20,7 @@ struct FollowRequestTests {
         return try await blog.posts.post(draft, as: user)
     }
 
-    @Test("whoever asks sees nothing until the answer, and earlier followers stay")
+    @Test("a user who asks to follow sees nothing until approved, and earlier followers stay")
     func answers() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -112,7 +112,7 @@ struct FollowRequestTests {
         }
     }
 
-    @Test("a program cannot turn an old tuple of its user into a follow that needs no answer")
+    @Test("a program cannot turn an old tuple of its user into a follow that needs no approval")
     func oldTuples() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, mallory) = (test.microblog, try await test.signIn("bob"), test.raw("mallory"))

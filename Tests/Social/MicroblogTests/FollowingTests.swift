@@ -99,7 +99,7 @@ private struct InterruptingStore: SharedTupleStore, TupleStoreWrapper {
     }
 }
 
-@Suite("What a server derives")
+@Suite("The indexes that a server derives")
 struct FollowingTests {
     private static func post(_ message: String, _ store: any TupleStore) async throws -> WriteResult {
         try await store.write(Post.tuple(user: "a", topic: "t", message: message), to: "blog", key: nil)

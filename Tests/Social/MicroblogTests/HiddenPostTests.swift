@@ -3,7 +3,7 @@ import TupleSpace
 
 @testable import Microblog
 
-@Suite("What numbers and pages reveal of hidden posts")
+@Suite("Counts and pages that could reveal hidden posts")
 struct HiddenPostTests {
     @Test("The number of a topic's posts does not count those in private topics that name it")
     func topics() async throws {
@@ -22,7 +22,7 @@ struct HiddenPostTests {
         }
     }
 
-    @Test("A page of answers does not end at the id of a hidden one")
+    @Test("A page of replies does not end at the id of a hidden one")
     func answers() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -43,7 +43,7 @@ struct HiddenPostTests {
         }
     }
 
-    @Test("An app's answer to a private message does not become public because a server has not heard of the message")
+    @Test("An app's reply to a private message does not become public because a server has not heard of the message")
     func visibility() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))

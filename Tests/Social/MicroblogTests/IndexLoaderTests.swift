@@ -82,7 +82,7 @@ struct IndexLoaderTests {
         }
     }
 
-    @Test("gives the same lists, answers and notifications as events do", arguments: UInt64(1)...8)
+    @Test("gives the same lists, replies and notifications as events do", arguments: UInt64(1)...8)
     func compared(seed: UInt64) throws {
         var (random, indexes) = (SeededGenerator(state: seed), withPosts())
         for id in UInt64(100)..<300 {

@@ -2,7 +2,7 @@
 import Testing
 import TupleSpace
 
-@Suite("What the index keeps in rows of numbers")
+@Suite("The content of the index's tables")
 struct IndexTableTests {
     private var facts: [Fact] {
         var (plain, rich) = (PostDetails(), PostDetails())
@@ -97,7 +97,7 @@ struct IndexTableTests {
 @Suite("Long lists do not stop others")
 struct LongListShareTests {
     /// Three replies to one post, each with 1,500 replies by somebody whom carol mutes.
-    @Test("a page of a thread looks at some thousand answers, and the next page has the others")
+    @Test("a page of a thread looks at some thousand replies, and the next page has the others")
     func thread() {
         var state = BlogIndex.State()
         var last: UInt64 = 1

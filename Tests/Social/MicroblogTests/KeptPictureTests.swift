@@ -135,7 +135,7 @@ struct KeptPictureTests {
         }
     }
 
-    @Test("who may see a picture is known before it is opened: its bytes may be elsewhere")
+    @Test("who may see a picture is known before it is opened: its bytes may be on another server")
     func found() async throws {
         try await TestMicroblog.use { test in
             let image = try await send(Self.gif, test, as: try await test.signIn("bob"))
@@ -228,7 +228,7 @@ struct KeptPictureTests {
     }
 
     @Test(
-        "a face that an earlier release kept as it came becomes square and small, at the same address",
+        "an avatar that an earlier release kept as it came becomes square and small, at the same address",
         .enabled { await processor.abilities()?.hasSizes ?? false })
     func profilePictures() async throws {
         let blobs = BlobsInMemory()
@@ -278,7 +278,7 @@ struct KeptPictureTests {
         try await TestMicroblog.use { test in #expect(!test.microblog.pictures.pictureTypes.contains("heic")) }
     }
 
-    @Test("nobody fills the disk with what comes in, or takes the room of others")
+    @Test("nobody fills the disk with what comes in, or takes the share of others")
     func uploads() throws {
         var limits = UploadSpace.Limits()
         (limits.bytes, limits.requestsPerPerson) = (10, 2)

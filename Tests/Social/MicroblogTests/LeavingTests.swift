@@ -173,7 +173,7 @@ struct LeavingTests {
     }
 
     @Test(
-        "names of those who run the place are not for whoever signs up",
+        "names that look like the staff's cannot be chosen at sign-up",
         arguments: [
             ("admin", true), ("Administrator", true), ("moderator", true), ("support", true), ("the_admins", true),
             ("4dm1n", true), ("admin_2", true), ("support_team", true), ("badminton", false), ("modesty", false),

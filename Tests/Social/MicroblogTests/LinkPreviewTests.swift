@@ -2,7 +2,7 @@
 import Testing
 import TupleSpace
 
-@Suite("What servers share about previews of links")
+@Suite("Link previews shared among servers")
 struct LinkPreviewTests {
     /// Gives a link a preview, as the server does that has fetched the page.
     private func keep(_ title: String, of link: String, in blog: Microblog) async throws {

@@ -99,7 +99,7 @@ struct LongListTests {
         }
     }
 
-    @Test("every answer is on some page of its conversation, and none of them is long")
+    @Test("every reply is on some page of its conversation, and none of them is long")
     func conversation() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))

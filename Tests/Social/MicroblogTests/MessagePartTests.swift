@@ -65,7 +65,7 @@ struct MessagePartTests {
     func scripts(_ message: String, _ expected: [String]) { #expect(words(message) == expected) }
 
     @Test(
-        "who is elsewhere is nobody here",
+        "a remote name does not mention a local user",
         arguments: [
             ("find me at @bob@social.example.", ["@bob@social.example"]),
             ("@jo.doe@b.example:8443, @a@localhost, @_@, @a@b", ["@jo.doe@b.example:8443"]),

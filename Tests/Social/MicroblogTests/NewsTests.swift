@@ -2,9 +2,9 @@
 import Testing
 import TupleSpace
 
-@Suite("What streams and phones are told", .timeLimit(.minutes(5)))
+@Suite("Changes for streams and push notifications", .timeLimit(.minutes(5)))
 struct NewsTests {
-    @Test("whoever falls too far behind is told so by the end, and not left with gaps")
+    @Test("a listener that falls too far behind sees its stream end, and is not left with gaps")
     func behind() async {
         let news = BlogChanges()
         let (slow, quick) = (news.listen(), news.listen())

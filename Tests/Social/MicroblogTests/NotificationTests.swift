@@ -2,7 +2,7 @@
 import Testing
 import TupleSpace
 
-@Suite("Who is told what")
+@Suite("Who is notified of what")
 struct NotificationTests {
     private typealias Notification = BlogIndex.Notification
     private static let day: UInt64 = 86_400_000 << 16
@@ -31,7 +31,7 @@ struct NotificationTests {
         #expect(all[1].groupKey() == "ungrouped-\(3 * day + 2)")
     }
 
-    @Test("who boosted a post hears that it changed, and who asked for it, that somebody posted")
+    @Test("boosters are notified of an edit, and subscribers of a new post")
     func newKinds() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -78,7 +78,7 @@ struct NotificationTests {
         }
     }
 
-    @Test("whoever becomes a moderator finds the open reports, at each server")
+    @Test("a new moderator finds the open reports, at each server")
     func newModerator() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -96,7 +96,7 @@ struct NotificationTests {
         }
     }
 
-    @Test("whom a change names is told as of then, and whom a post answers stays told, at each server")
+    @Test("an edit notifies the users whom it adds, and the parent's author stays notified, at each server")
     func namedLater() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -125,7 +125,7 @@ struct NotificationTests {
         }
     }
 
-    @Test("whoever blocks somebody is not told live that others answer them")
+    @Test("a user who blocks somebody gets no live notification about replies to them")
     func ownViews() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -139,7 +139,7 @@ struct NotificationTests {
         }
     }
 
-    @Test("each change tells whom it concerns once, and nobody of whom they mute")
+    @Test("each change notifies the people whom it concerns once, unless they mute the sender")
     func news() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -277,7 +277,7 @@ struct NotificationTests {
         }
     }
 
-    @Test("of a report that another moderator has resolved nothing is told, however late the server hears of it")
+    @Test("a report that another moderator has resolved notifies nobody, however late the server learns of it")
     func resolvedAMomentAgo() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice, bob) = (test.microblog, try await test.signIn("alice"), try await test.signIn("bob"))

@@ -7,7 +7,7 @@ import TupleSpace
 
 /// Each picture here has some hundred bytes, and the disk has space for some of them beside the part of moderators and
 /// admins.
-@Suite("Room for pictures")
+@Suite("Space for pictures")
 struct PictureRoomTests {
     /// - Parameter bytes: as many as the file has.
     private static func picture(_ number: UInt8, bytes: Int = 100) -> [UInt8] {
@@ -24,7 +24,7 @@ struct PictureRoomTests {
     }
 
     @Test(
-        "one person gets up to half, the next one still finds some, and the last part is for those who look after the place"
+        "one person gets up to half, the next one still finds some, and the last part is for the staff"
     )
     func shares() async throws {
         try await use(room: 1_000) { test in
@@ -61,7 +61,7 @@ struct PictureRoomTests {
         }
     }
 
-    @Test("what is deleted gives its room back: a post, all pictures of somebody, and an account")
+    @Test("deletion frees the space: a post, all pictures of somebody, and an account")
     func deleting() async throws {
         try await use(room: 10_000) { test in
             let (blog, bob, alice) = (test.microblog, try await test.signIn("bob"), try await test.signIn("alice"))

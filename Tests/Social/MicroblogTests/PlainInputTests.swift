@@ -3,7 +3,7 @@ import TupleSpace
 
 @testable import Microblog
 
-@Suite("What people hand in")
+@Suite("Input from users")
 struct PlainInputTests {
     /// Swift takes two spellings of a letter for the same.
     private func hasSameBytes(_ a: String, _ b: String) -> Bool { a.utf8.elementsEqual(b.utf8) }
@@ -90,7 +90,7 @@ struct PlainInputTests {
         #expect(await PostStore(store: store).accountName("bob") == nil)
     }
 
-    @Test("is plain in a post, in its changes, and in what somebody brings along")
+    @Test("is plain in a post, in its changes, and in an import")
     func microblog() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))

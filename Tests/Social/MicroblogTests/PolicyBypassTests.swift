@@ -179,7 +179,7 @@ struct PolicyBypassTests {
         }
     }
 
-    @Test("nobody but its author says what a post was, answers or has beside its words")
+    @Test("nobody but its author says what a post was, replies to or has beside its words")
     func forgedClaims() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))

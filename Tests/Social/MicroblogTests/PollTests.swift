@@ -139,7 +139,7 @@ struct PollTests {
         }
     }
 
-    @Test("tell their author and all who voted when they are over, once, and take no vote then")
+    @Test("notify their author and all who voted when they are over, once, and take no vote then")
     func ending() async throws {
         try await Self.use { test, alice, id in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))
@@ -175,7 +175,7 @@ struct PollTests {
         }
     }
 
-    @Test("tell that they are over whatever others said of them, and all that were over before at once")
+    @Test("notify at their end whatever others claimed about them, and all overdue ones at once")
     func endingAnyhow() async throws {
         try await Self.use { test, alice, id in
             let (blog, mallory) = (test.microblog, test.raw("mallory"))

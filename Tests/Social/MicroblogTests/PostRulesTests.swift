@@ -46,7 +46,7 @@ struct PostRulesTests {
         #expect(PostRules.problem(message: String(repeating: "e\u{301}", count: 500)) == nil)
     }
 
-    @Test("count 23 characters of an address, as all clients do, and of somebody elsewhere only the name")
+    @Test("count 23 characters of an address, as all clients do, and of a remote user only the name")
     func addresses() {
         let address = "https://a.example/" + String(repeating: "a", count: 182)
         #expect(PostRules.length(of: address) == 23 && PostRules.length(of: "http://a.b") == 10)

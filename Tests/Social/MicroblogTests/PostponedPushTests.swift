@@ -61,7 +61,7 @@ struct PostponedPushTests {
         #expect(try await notifications(test).postponedPushes(dueBy: .max).isEmpty)
     }
 
-    @Test("leave room for those of other people")
+    @Test("do not crowd out those of other people")
     func limit() async throws {
         let test = TestMicroblog()
         let server = test.store.acting(as: .user(BlogSpaces.server))

@@ -2,7 +2,7 @@
 import Testing
 import TupleSpace
 
-@Suite("Who is told by push")
+@Suite("Who gets push notifications")
 struct PushTests {
     private func subscription(of user: SignedInUser) -> PushSubscription {
         PushSubscription(
@@ -48,7 +48,7 @@ struct PushTests {
         }
     }
 
-    @Test("an application that signs in again is told once")
+    @Test("an application that signs in again is notified once")
     func again() async throws {
         try await TestMicroblog.use { test in
             let (old, new) = (try await signIn(test, "bob"), try await signIn(test, "bob"))
@@ -166,7 +166,7 @@ struct PushTests {
         }
     }
 
-    @Test("a new phone is told in the place of the app that asked the longest ago")
+    @Test("a new phone replaces the subscription that was made longest ago")
     func limit() async throws {
         try await TestMicroblog.use { test in
             var users: [SignedInUser] = []

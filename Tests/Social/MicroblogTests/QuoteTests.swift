@@ -58,7 +58,7 @@ struct QuoteTests {
         }
     }
 
-    @Test("The author of the quoted post is told, finds the quotes, and can withdraw the post")
+    @Test("The author of the quoted post is notified, finds the quotes, and can withdraw the post")
     func withdrawing() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -187,7 +187,7 @@ struct QuoteTests {
         }
     }
 
-    @Test("A post for later keeps its quote, and is published without it if the quoted post is gone")
+    @Test("A scheduled post keeps its quote, and is published without it if the quoted post is gone")
     func later() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))

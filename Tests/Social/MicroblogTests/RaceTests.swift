@@ -103,7 +103,7 @@ struct RaceTests {
         }
     }
 
-    @Test("who changes a part of their profile takes back nothing that they changed elsewhere since")
+    @Test("who changes a part of their profile takes back nothing that they changed on another device since")
     func profile() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))

@@ -246,7 +246,7 @@ struct ReportedPostTests {
         }
     }
 
-    @Test("A picture for which there is no room beside the post is seen until the post is deleted")
+    @Test("A picture that exceeds the limit for copies is seen until the post is deleted")
     func noRoom() async throws {
         let bytes = Array(smallGIF().utf8)
         let capacity = BlogLimits.pictureBytesForStaff + UInt64(bytes.count * 3 / 2)

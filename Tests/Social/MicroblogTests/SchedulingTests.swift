@@ -4,7 +4,7 @@ import Testing
 import TupleJSON
 import TupleSpace
 
-@Suite("Posts for later")
+@Suite("Scheduled posts")
 struct SchedulingTests {
     private static let hour: UInt64 = 3_600_000
 
@@ -183,7 +183,7 @@ struct SchedulingTests {
         }
     }
 
-    @Test("still answer what they answered when they have gone along in one's own data")
+    @Test("still reply to their parent after an export and import")
     func ownReplies() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -225,7 +225,7 @@ struct SchedulingTests {
         }
     }
 
-    @Test("stay in the topic of what they answer, also if that is gone by then")
+    @Test("stay in the topic of their parent, also if that is gone by then")
     func topic() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice, bob) = (test.microblog, try await test.signIn("alice"), try await test.signIn("bob"))

@@ -2,7 +2,7 @@
 import Testing
 import TupleSpace
 
-@Suite("The place as a whole")
+@Suite("The site as a whole")
 struct SiteTests {
     @Test("the first account is made with the secret of any server's log, until there is one")
     func setupSecret() async throws {
@@ -29,7 +29,7 @@ struct SiteTests {
         try await eventually("it is good for nothing any more") { try await !other.accounts.isSetupSecret("of b") }
     }
 
-    @Test("admins say what the place is, and nobody else does")
+    @Test("admins say what the site is, and nobody else does")
     func site() async throws {
         try await TestMicroblog.use { test in
             let blog = test.microblog

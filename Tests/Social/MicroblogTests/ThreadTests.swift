@@ -35,7 +35,7 @@ struct ThreadTests {
         }
     }
 
-    @Test("what a page has no room for is not new; what others write later is, anywhere in the thread")
+    @Test("replies that do not fit on a page are not new; later ones by others are, anywhere in the thread")
     func news() async throws {
         try await TestMicroblog.use { test in
             let (blog, ids) = (test.microblog, try await chain(of: 60, test))

@@ -2,7 +2,7 @@ import Microblog
 import Testing
 import TupleSpace
 
-@Suite("What people do, and who sees it")
+@Suite("Timelines")
 struct TimelineTests {
     private func messages(_ list: StatusList) -> [String] { list.statuses.map(\.original.post.message) }
 
@@ -80,7 +80,7 @@ struct TimelineTests {
         }
     }
 
-    @Test("what is passed on and gone leaves no gap, and whoever follows more than one can costs no more")
+    @Test("a boost of a deleted post leaves no gap, and whoever follows more than one can costs no more")
     func bounds() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
@@ -163,7 +163,7 @@ struct TimelineTests {
         }
     }
 
-    @Test("whoever answers what somebody passed on answers the post, and is told nothing of before their account")
+    @Test("a reply to a boost replies to the post, and nobody is notified of anything before their account")
     func answeredBoost() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))

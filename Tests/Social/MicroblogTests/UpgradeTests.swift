@@ -5,7 +5,7 @@ import TupleSpace
 
 @Suite("Beside servers of the first releases")
 struct UpgradeTests {
-    @Test("Preferences that those do not know survive a change there")
+    @Test("Preferences that older servers do not know survive a change there")
     func preferences() async throws {
         try await TestMicroblog.use { test in
             let (blog, carol) = (test.microblog, try await test.signIn("carol"))
@@ -27,7 +27,7 @@ struct UpgradeTests {
         }
     }
 
-    @Test("Those do not publish a scheduled post whose quote or policy they would lose")
+    @Test("Older servers do not publish a scheduled post whose quote or policy they would lose")
     func scheduled() throws {
         var draft = Draft(message: "hello")
         func entries() throws -> [Value.MapEntry] {
@@ -43,7 +43,7 @@ struct UpgradeTests {
         #expect(try entries()["message"] == nil)
     }
 
-    @Test("Apps know notifications by the ids that those know, and by small numbers when the last one is gone")
+    @Test("Apps know notifications by the ids that older servers know, and by small numbers when the last one is gone")
     func notifications() async throws {
         try await TestMicroblog.use { test in
             let post = try await test.microblog.posts.post(

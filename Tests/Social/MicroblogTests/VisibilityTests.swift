@@ -37,7 +37,7 @@ struct VisibilityTests {
         ("carol", Set(Visibility.allCases)), ("bob", Set(Visibility.allCases)),
     ]
 
-    @Test("everybody answers what only some may post in a topic, and admins post there")
+    @Test("everybody can reply in a restricted topic, and admins can post there")
     func restrictedAnswers() async throws {
         try await TestMicroblog.use { test in
             let (blog, alice) = (test.microblog, try await test.signIn("alice"))
@@ -56,7 +56,7 @@ struct VisibilityTests {
         }
     }
 
-    @Test("an answer takes its topic from what everybody may read, and from nothing else")
+    @Test("a reply takes its topic from what everybody may read, and from nothing else")
     func topicsOfAnswers() async throws {
         try await Scene.use { scene in
             let carol = try await scene.test.signIn("carol")
@@ -168,7 +168,7 @@ struct VisibilityTests {
         }
     }
 
-    @Test("whoever is named is told, and nobody else can answer, like or boost what they may not read")
+    @Test("named users are notified, and nobody can reply to, like or boost a post that they may not read")
     func acting() async throws {
         try await Scene.use { scene in
             let blog = scene.blog
@@ -211,7 +211,7 @@ struct VisibilityTests {
         }
     }
 
-    @Test("what answers a post that is not for everybody tells them neither whose it is nor that there is one")
+    @Test("a reply to a post that is not public reveals neither that post nor its author")
     func traces() async throws {
         try await Scene.use { scene in
             let (blog, carol) = (scene.blog, try await scene.test.signIn("carol"))
@@ -333,7 +333,7 @@ struct VisibilityTests {
         }
     }
 
-    @Test("what was written elsewhere stands where it belongs by its time, once, and tells nobody")
+    @Test("an imported post is sorted by its own time, is imported once, and notifies nobody")
     func old() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))

@@ -5,7 +5,7 @@ import Testing
 @testable import Pictures
 
 /// These tests need libvips.
-@Suite("What becomes of a picture", .enabled(if: VipsImage.isPresent))
+@Suite("Processing a picture", .enabled(if: VipsImage.isPresent))
 struct PictureWorkTests {
     private func make(_ sample: Sample, _ request: PictureRequest = PictureRequest(.post)) throws -> ProcessedPicture {
         try PictureWork.run(sample.bytes, request)

@@ -6,7 +6,7 @@ import OutgoingHTTP
 import TestReceiver
 import Testing
 
-@Suite("Messages for devices")
+@Suite("Web Push messages")
 struct WebPushTests {
     private static func bytes(_ text: String) throws -> Data {
         let padding = String(repeating: "=", count: (4 - text.count % 4) % 4)

@@ -12,7 +12,7 @@ import TupleSpace
 @testable import FederationHTTP
 @testable import TestGateway
 
-@Suite("Deliveries to other servers")
+@Suite("Deliveries to other instances")
 struct DeliveryTests {
     /// A time that passes only when the test says so.
     private struct Time {
@@ -55,7 +55,7 @@ struct DeliveryTests {
         }
     }
 
-    @Test("bring each post once to each server, signed by its author, and in order")
+    @Test("bring each post once to each instance, signed by its author, and in order")
     func order() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer, hosts: ["b.example", "c.example"]) { site in
@@ -82,7 +82,7 @@ struct DeliveryTests {
         }
     }
 
-    @Test("tell of edits, boosts and profiles, and of deletions after a minute in which nobody undid them")
+    @Test("bring edits, boosts and profiles, and of deletions after a minute in which nobody undid them")
     func changes() async throws {
         let (peer, time) = (try await TestPeer.start(), Time())
         try await FederatedSite.use(peer, store: time.store) { site in
@@ -112,7 +112,7 @@ struct DeliveryTests {
         }
     }
 
-    @Test("do not leave out what was posted while a server was down, nor send it twice when it is back")
+    @Test("do not leave out what was posted while an instance was down, nor send it twice when it is back")
     func recovery() async throws {
         let (isDown, time) = (Box(false), Time())
         let peer = try await TestPeer.start { request, host in
@@ -140,7 +140,7 @@ struct DeliveryTests {
         }
     }
 
-    @Test("go on at once with a server that sends something itself")
+    @Test("go on at once with an instance that sends something itself")
     func sign() async throws {
         let (isDown, store) = (Box(false), InMemoryTupleStore())
         let peer = try await TestPeer.start { request, _ in
@@ -160,7 +160,7 @@ struct DeliveryTests {
         }
     }
 
-    @Test("reach people whom nobody here knew before a post mentioned them")
+    @Test("reach people whom this instance did not know before a post mentioned them")
     func mentions() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer) { site in
@@ -172,7 +172,7 @@ struct DeliveryTests {
         }
     }
 
-    @Test("name unknown people from the start, because a server accepts a post once")
+    @Test("name unknown people from the start, because an instance accepts a post once")
     func mentionsBesideFollowers() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer) { site in
@@ -225,7 +225,8 @@ struct DeliveryTests {
         }
     }
 
-    @Test("bring posts to 500 servers within seconds, though 1,000 others do not answer and need no memory for them")
+    @Test(
+        "bring posts to 500 instances within seconds, though 1,000 others are unreachable and need no memory for them")
     func manyServers() async throws {
         OpenFiles.allowMany()
         let hosts = (1...500).map { "h\($0).example" }
@@ -280,7 +281,7 @@ struct DeliveryTests {
         }
     }
 
-    @Test("tell of the end of a boost even if the post is gone by then")
+    @Test("bring the end of a boost even if the post is gone by then")
     func endOfBoost() async throws {
         let site = try #require(SiteAddress("https://blog.example"))
         let documents = SiteDocuments(microblog: Microblog(store: InMemoryTupleStore()), site: site)
@@ -308,7 +309,7 @@ struct DeliveryTests {
         }
     }
 
-    @Test("move to another server of the cluster if no other site answers this one")
+    @Test("move to another server of the cluster if this one can reach no other instance")
     func cutOff() {
         var hosts = SilentHosts()
         let now = ContinuousClock.now

@@ -12,7 +12,7 @@ import TupleSpace
 @testable import FederationHTTP
 @testable import TestGateway
 
-@Suite("Documents for other servers")
+@Suite("Documents for other instances")
 struct FederationDocumentTests {
     @Test(
         "are for clients that prefer them to pages",
@@ -25,7 +25,7 @@ struct FederationDocumentTests {
         ])
     func wanted(accept: String, isWanted: Bool) { #expect(FederationHTTP.wantsDocument(accept: accept) == isWanted) }
 
-    @Test("share their URLs with pages, and both say on what the answer depends")
+    @Test("share their URLs with pages, and both say on what the response depends")
     func sharedAddresses() async throws {
         try await FederatedSite.use(TestPeer.start()) { site in
             let client = site.client
@@ -81,7 +81,7 @@ struct FederationDocumentTests {
         }
     }
 
-    @Test("are not for servers that an admin blocks, but everybody may have the site's own key")
+    @Test("are not for instances that an admin blocks, but everybody may have the site's own key")
     func blockedServers() async throws {
         try await FederatedSite.use(TestPeer.start()) { site in
             let client = site.client
@@ -95,7 +95,7 @@ struct FederationDocumentTests {
         }
     }
 
-    @Test("are only for servers that sign their requests, if the site demands that")
+    @Test("are only for instances that sign their requests, if the site demands that")
     func signatures() async throws {
         let (peer, store) = (try await TestPeer.start(), InMemoryTupleStore())
         try await FederatedSite.use(peer, hosts: ["b.example", "c.example"], store: store) { site in
@@ -128,7 +128,7 @@ struct FederationDocumentTests {
         }
     }
 
-    @Test("name the public answers to a post, so that other servers can show the whole thread")
+    @Test("name the public replies to a post, so that other instances can show the whole thread")
     func answers() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer) { site in
@@ -151,7 +151,7 @@ struct FederationDocumentTests {
         }
     }
 
-    @Test("lead to quoted posts on other servers, whose authors are told")
+    @Test("lead to quoted posts on other instances, whose authors are notified")
     func quotes() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer) { site in

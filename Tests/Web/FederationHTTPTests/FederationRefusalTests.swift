@@ -11,7 +11,7 @@ import TupleSpace
 
 @testable import TestGateway
 
-@Suite("What admins learn of refusals")
+@Suite("The list of refused activities")
 struct FederationRefusalTests {
     private func records(_ store: InMemoryTupleStore) async throws -> [RefusalRecord] {
         let server = store.acting(as: .user(BlogSpaces.server))
@@ -20,7 +20,7 @@ struct FederationRefusalTests {
             .compactMap { RefusalRecord($0.tuple.fields) }
     }
 
-    @Test("names the server and the reason, also if the other one refuses")
+    @Test("names the instance and the reason, also if the other one refuses")
     func reasons() async throws {
         let store = InMemoryTupleStore()
         let peer = try await TestPeer.start { request, host in
@@ -44,7 +44,7 @@ struct FederationRefusalTests {
         }
     }
 
-    @Test("stays short if forged requests name thousands of servers")
+    @Test("stays short if forged requests name thousands of instances")
     func flood() async throws {
         let store = InMemoryTupleStore()
         try await FederatedSite.use(

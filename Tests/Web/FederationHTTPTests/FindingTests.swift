@@ -9,7 +9,7 @@ import TupleJSON
 @testable import FederationHTTP
 @testable import TestGateway
 
-@Suite("People and posts elsewhere")
+@Suite("Remote actors and posts")
 struct FindingTests {
     /// A clock that stands still until the test sets it.
     private final class Hands: Sendable {
@@ -36,7 +36,7 @@ struct FindingTests {
         #expect(count.withLock { $0 } == 3)
     }
 
-    @Test("let nobody wait long, and are there when their server answers at last")
+    @Test("let nobody wait long, and are there when their instance responds at last")
     func timeout() async {
         let (gate, source) = AsyncStream.makeStream(of: Void.self)
         let task = Task {
@@ -96,7 +96,7 @@ struct FindingTests {
         }
     }
 
-    @Test("are completed when somebody whom people here follow answers a post that is not here")
+    @Test("are completed when a followed actor replies to a post that is not stored")
     func thread() async throws {
         let peer = try await startPeer()
         try await FederatedSite.use(peer) { site in

@@ -117,7 +117,7 @@ struct InboxTests {
         }
     }
 
-    @Test("take few activities from a server that no follow links to this one, and fetch nothing for the rest")
+    @Test("take few activities from an instance that no follow links to this one, and fetch nothing for the rest")
     func strangers() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer, hosts: ["b.example", "c.example"]) { site in
@@ -138,7 +138,7 @@ struct InboxTests {
         }
     }
 
-    @Test("let in a thousand people of three servers who come at once, and each of them gets an answer")
+    @Test("let in a thousand people of three instances who come at once, and each of them gets an Accept")
     func manyFollowers() async throws {
         // Other instances are not on the same machine.
         let peer = try await TestPeer.start(after: .milliseconds(20))
@@ -179,7 +179,7 @@ struct InboxTests {
         }
     }
 
-    @Test("cause few fetches for strangers who name servers that do not answer")
+    @Test("cause few fetches for strangers who name unreachable instances")
     func silentStrangers() async throws {
         let (peer, proxies) = (
             try await TestPeer.start { request, _ in request.method == "GET" ? .init(503) : nil },

@@ -10,7 +10,7 @@ import TupleSpace
 @testable import FederationHTTP
 @testable import TestGateway
 
-@Suite("Pictures from other servers")
+@Suite("Remote pictures")
 struct PictureProxyTests {
     @Test("are fetched once and shown under our own address, if they are pictures")
     func proxy() async throws {

@@ -130,7 +130,7 @@ struct CertificateRenewalTests {
         #expect(attributes[.posixPermissions] as? Int == 0o600)
     }
 
-    @Test("An order succeeds although the cluster is too busy at first to store the answer to its challenge")
+    @Test("An order succeeds although the cluster is too busy at first to store the response to its challenge")
     func busyCluster() async throws {
         let site = try Site(0)
         let authority = FakeAuthority(fetch: site.fetch)

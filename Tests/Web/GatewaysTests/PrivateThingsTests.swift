@@ -5,7 +5,7 @@ import TupleSpace
 @testable import TestGateway
 
 /// No list, address or stream reveals private data to strangers.
-@Suite("What strangers are not told")
+@Suite("Private data and strangers")
 struct PrivateThingsTests {
     private func withBoard(
         _ store: InMemoryTupleStore = InMemoryTupleStore(), _ body: (TestBrowser, Application) async throws -> Void

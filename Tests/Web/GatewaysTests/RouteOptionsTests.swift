@@ -6,7 +6,7 @@ import TupleSpace
 @testable import Gateways
 @testable import TestGateway
 
-@Suite("What routes declare")
+@Suite("The declaration of a route")
 struct RouteOptionsTests {
     /// For each first component of a path, or for a whole path: the format of errors, the pages of other sites that may use it, and how requests are
     /// counted. All others are pages.

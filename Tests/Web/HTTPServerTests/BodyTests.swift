@@ -45,7 +45,7 @@ struct BodyTests {
         }
     }
 
-    @Test("what comes of a body after the answer is dropped, and the connection goes on")
+    @Test("what comes of a body after the response is dropped, and the connection goes on")
     func dropsRest() async throws {
         try await withServer { client in
             let connection = try await client.connect()

@@ -54,7 +54,7 @@ struct BrowserConnectionTests {
         #expect(try !staysOpen("/media/1", ["User-Agent": "Mozilla/5.0 Firefox/140.0", "Accept-Language": "en"]))
     }
 
-    @Test("programs, apps, other servers and proxies keep their idle connections")
+    @Test("programs, apps, other instances and proxies keep their idle connections")
     func others() throws {
         #expect(try staysOpen("/v1/cluster", Self.script))
         #expect(try staysOpen("/api/v1/instance", Self.script))
@@ -98,7 +98,7 @@ struct BrowserConnectionTests {
         for count in 0...start.count { #expect(!BrowserRequest.isBrowserHello(start.prefix(count))) }
     }
 
-    @Test("a server knows a request until some seconds after its answer, and a full table denies none")
+    @Test("a server knows a request until some seconds after its response, and a full table denies none")
     func arrivals() throws {
         let connections = OpenConnections(limit: 10)
         let channel = try connect(connections)

@@ -5,10 +5,10 @@ import Zlib
 @testable import MicroblogHTTP
 @testable import TestGateway
 
-@Suite("Packed answers")
+@Suite("Compressed responses")
 struct CompressionTests {
     @Test(
-        "are for who asks for them",
+        "are for clients that ask for them",
         arguments: [
             ("gzip", true), ("br, gzip;q=0.8", true), ("GZIP", true), ("deflate, gzip ; q=1.0", true), ("", false),
             ("gzip;q=0", false), ("identity", false), ("x-gzipped", false),

@@ -118,7 +118,7 @@ struct HostNameTests {
         #expect(await !isTaken(open, "evil.example"))
     }
 
-    @Test("a page of a foreign name gets a sentence, and monitoring its answer")
+    @Test("a page of a foreign name gets a sentence, and monitoring its response")
     func answers() async throws {
         try await withServer { client in
             let foreign = [

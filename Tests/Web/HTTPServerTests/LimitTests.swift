@@ -69,7 +69,7 @@ struct LimitTests {
         }
     }
 
-    @Test("whoever signs up again, as a server died beneath the form, is let in, and guesses there count as elsewhere")
+    @Test("a sign-up that is sent again after a server died lets the user in, and guesses there count, too")
     func signingUpAgain() async throws {
         try await withProxy { client, alice in
             _ = try await alice.send("/admin/sign-up", [("rule", "open"), ("token", try await alice.token())])

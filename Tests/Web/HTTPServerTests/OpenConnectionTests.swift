@@ -103,7 +103,7 @@ struct OpenConnectionTests {
         #expect(connections.connection(of: proxied.channel) == nil)
     }
 
-    @Test("answers that nobody reads fill no more than so much memory for each address")
+    @Test("responses that nobody reads fill no more than so much memory for each address")
     func unread() throws {
         let connections = OpenConnections(limit: 100, unreadBytes: 1_000)
         let open = try (1...4).map {

@@ -45,7 +45,7 @@ struct PlainPortTests {
         }
     }
 
-    @Test("An answer that one server was given is known to all; one that a stranger wrote is not")
+    @Test("A response that one server was given is known to all; one that a stranger wrote is not")
     func challenges() async throws {
         let store = InMemoryTupleStore()
         let path = "/.well-known/acme-challenge/"

@@ -23,7 +23,7 @@ struct PublicAddressTests {
             }, body)
     }
 
-    @Test("is in all links, feeds and answers, by whichever name somebody came")
+    @Test("is in all links, feeds and responses, by whichever name somebody came")
     func links() async throws {
         try await withPublicAddress { client in
             let alice = TestBrowser(client, "alice", headers: called)

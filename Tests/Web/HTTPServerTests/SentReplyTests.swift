@@ -5,7 +5,7 @@ import Testing
 @testable import HTTPServer
 @testable import TestGateway
 
-@Suite("Whether a reply has arrived")
+@Suite("Whether a response has arrived")
 struct SentReplyTests {
     private func seconds(_ count: Int64) -> NIODeadline { .uptimeNanoseconds(1) + .seconds(count) }
     private func counts(_ acknowledged: UInt64) -> TCPCounts { .init(acknowledged: acknowledged, isEverything: false) }

@@ -54,7 +54,7 @@ struct ServerTests {
         func keep(_ stream: RawConnection, _ take: RawConnection) { kept = (stream, take) }
     }
 
-    @Test("says its name and the time in every answer, as HTTP wants it")
+    @Test("says its name and the time in every response, as HTTP wants it")
     func headers() async throws {
         try await withServer { client in
             let reply = try await client.get("/livez")

@@ -78,7 +78,7 @@ struct SlowClientTests {
         #expect(errors.seen.isEmpty)
     }
 
-    @Test("many slow forms of one address keep nobody there from an answer")
+    @Test("many slow forms of one address keep nobody there from a response")
     func slowForms() async throws {
         try await withServer(configured: { $0.connections = 16 }) { client in
             var slow: [RawConnection] = []

@@ -74,7 +74,7 @@ struct AdaptorTests {
         }
     }
 
-    @Test("gives a taken tuple back when the client hangs up before its answer, and takes the waiter away")
+    @Test("gives a taken tuple back when the client hangs up before its response, and takes the waiter away")
     func hangUp() async throws {
         let store = InMemoryTupleStore()
         try await withAdaptor(store: store) { client in

@@ -94,7 +94,7 @@ struct XMLRPCTests {
         }
     }
 
-    @Test("writes answers and faults, and numbers beyond 32 bits as i8")
+    @Test("writes responses and faults, and numbers beyond 32 bits as i8")
     func writes() {
         #expect(
             XMLRPCResponse.value(.int(1 << 40)).document.contains(

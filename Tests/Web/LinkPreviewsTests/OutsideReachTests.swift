@@ -2,9 +2,9 @@ import Testing
 
 @testable import LinkPreviews
 
-@Suite("Sites that do not answer")
+@Suite("Unreachable sites")
 struct OutsideReachTests {
-    @Test("are told to operators once an hour, and only if no other site answers")
+    @Test("are reported to operators once an hour, and only if no other site responds")
     func silence() {
         var (reach, now) = (OutsideReach(), ContinuousClock.now)
         func fail(_ sites: Range<Int>) -> Int {

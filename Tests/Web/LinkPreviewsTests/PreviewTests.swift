@@ -68,7 +68,7 @@ struct PreviewTests {
     }
 
     @Test(
-        "A post shows the title and the picture of its first link, on the page and in apps, and readers load nothing from elsewhere"
+        "A post shows the title and the picture of its first link, on the page and in apps, and readers load nothing from other sites"
     )
     func preview() async throws {
         let picture = try samplePicture("photo.jpg")
@@ -201,7 +201,7 @@ struct PreviewTests {
         }
     }
 
-    @Test("A site that does not answer is asked twice, and it never learns of links in direct posts")
+    @Test("An unreachable site is asked twice, and it never learns of links in direct posts")
     func silence() async throws {
         let news = try await Receiver.start { _, _ in .init(503) }
         let store = InMemoryTupleStore()

@@ -2,7 +2,7 @@ import Testing
 
 @testable import TestGateway
 
-@Suite("What apps show of what went wrong")
+@Suite("The error message for apps")
 struct AppLanguageTests {
     @Test("is in the language of the app, and else in English")
     func refusals() async throws {

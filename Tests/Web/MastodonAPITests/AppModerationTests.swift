@@ -105,7 +105,7 @@ struct AppModerationTests {
         }
     }
 
-    @Test("figures are there as far as they are known, and lists of what other servers have are empty")
+    @Test("figures are there as far as they are known, and lists of what other instances have are empty")
     func site() async throws {
         try await withApplications { hers, _ in
             #expect(try await hers.ask("GET", "/api/v1/admin/ip_blocks").body == "[]\n")

@@ -2,7 +2,7 @@ import Testing
 
 @testable import TestGateway
 
-@Suite("What apps of Mastodon 4.6 show on profiles")
+@Suite("Profiles in the API of Mastodon 4.6")
 struct AppProfileTests {
     private func id(_ reply: RawClient.Reply) throws -> String {
         String(try #require(reply.body.firstMatch(of: #/"id":"(\d+)"/#)?.1, "\(reply)"))

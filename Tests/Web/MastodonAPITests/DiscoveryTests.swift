@@ -4,7 +4,7 @@ import Testing
 
 @Suite("Who we are, for programs that know only a name")
 struct DiscoveryTests {
-    @Test("clients that look for the kind of place find that they can speak as to Mastodon")
+    @Test("clients that look for the kind of site find that they can speak as to Mastodon")
     func nodeInfo() async throws {
         try await withServer { client in
             let links = try await client.get("/.well-known/nodeinfo").body
@@ -23,7 +23,7 @@ struct DiscoveryTests {
         }
     }
 
-    @Test("people are found by their full names and by their pages, and those of other places are not")
+    @Test("people are found by their full names and by their pages, and those of other instances are not")
     func webFinger() async throws {
         try await withServer { client in
             try await TestBrowser(client, "alice").setUp()

@@ -43,7 +43,7 @@ struct FollowRequestAPITests {
         }
     }
 
-    @Test("a request waits for the answer, and shows no post for followers until then, whoever has read it before")
+    @Test("a request waits for approval, and shows no post for followers until then, whoever has read it before")
     func acceptance() async throws {
         try await withPeople { alice, bob in
             let post = try await alice.ask("POST", "v1/statuses", #"{"status":"for friends","visibility":"private"}"#)
@@ -108,7 +108,7 @@ struct FollowRequestAPITests {
         }
     }
 
-    @Test("blocked servers come in pages, the latest first")
+    @Test("blocked instances come in pages, the latest first")
     func blockedServers() async throws {
         try await withPeople { alice, _ in
             let path = "v1/domain_blocks"

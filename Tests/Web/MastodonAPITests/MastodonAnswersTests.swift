@@ -2,7 +2,7 @@ import Testing
 
 @testable import TestGateway
 
-@Suite("What clients of all ages ask for, and what is not to be had")
+@Suite("Old and unsupported routes of the Mastodon API")
 struct MastodonAnswersTests {
     /// Gives the body an application of alice's with this name.
     private func withApplication(

@@ -2,7 +2,7 @@ import Testing
 
 @testable import TestGateway
 
-@Suite("What clients of the Mastodon API change")
+@Suite("Changes through the Mastodon API")
 struct MastodonChangesTests {
     private func withApplication(_ body: (Application) async throws -> Void) async throws {
         try await withServer { client in
@@ -107,7 +107,7 @@ struct MastodonChangesTests {
         }
     }
 
-    @Test("people here are told what is for them, also if it names this place, too; and nobody undoes another's boost")
+    @Test("local users are notified, also by their full names; and nobody undoes another's boost")
     func othersHere() async throws {
         try await withServer { client in
             let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))

@@ -2,7 +2,7 @@ import Testing
 
 @testable import TestGateway
 
-@Suite("What people arrange for themselves by an app")
+@Suite("Lists, filters and other personal settings in the API")
 struct PersonalAPITests {
     private struct Person {
         var browser: TestBrowser
@@ -270,7 +270,7 @@ struct PersonalAPITests {
         }
     }
 
-    @Test("an address or a full name finds whom or what it names here, and nobody of elsewhere")
+    @Test("an address or a full name finds the local user or post that it names, and nothing remote")
     func addresses() async throws {
         try await withPeople { alice, bob in
             let post = try await alice.post("hello")

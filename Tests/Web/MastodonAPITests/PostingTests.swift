@@ -4,7 +4,7 @@ import Testing
 @testable import TestGateway
 
 /// The kinds of posts, for clients of the Mastodon API and on the page.
-@Suite("Polls, posts for later and conversations")
+@Suite("Polls, scheduled posts and conversations")
 struct PostingTests {
     private struct People {
         var alice: TestBrowser
@@ -83,7 +83,7 @@ struct PostingTests {
         }
     }
 
-    @Test("a post for later is kept, moved and cancelled, and one for the next minutes is posted")
+    @Test("a scheduled post is kept, moved and cancelled, and one for the next minutes is posted")
     func later() async throws {
         try await withPeople { people in
             // Asked twice it is the same.

@@ -5,7 +5,7 @@ import TupleSpace
 @testable import MastodonAPI
 @testable import OutgoingHTTP
 
-@Suite("What a server knows of push services")
+@Suite("The state of push services")
 struct PushServicesTests {
     /// Push services whose time the test sets.
     private final class Services {
@@ -44,7 +44,7 @@ struct PushServicesTests {
         #expect(services.fail("a.example", .certificate))
     }
 
-    @Test("a service may be silent once, and again after it has accepted a message")
+    @Test("a service may be unreachable once, and again after it has accepted a message")
     func silence() {
         #expect(!services.isSilentAgain("a.example"))
         #expect(!services.isSilentAgain("b.example"))

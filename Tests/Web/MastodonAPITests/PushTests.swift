@@ -151,7 +151,7 @@ struct PushTests {
         }
     }
 
-    @Test("people are told what they want to know, of whom they want to hear")
+    @Test("people get the kinds of notifications that they want, from the people that they choose")
     func wanted() async throws {
         let (receiver, device, store) = (try await Receiver.start(), PushDevice(), InMemoryTupleStore())
         try await withPhones(receiver, store: store) { alice, bob in

@@ -11,7 +11,7 @@ import WebBasics
 
 @testable import TestGateway
 
-@Suite("People and posts on other servers, in apps")
+@Suite("Remote users and posts in apps")
 struct RemoteAPITests {
     private static let bea = TestPeer.id(of: "bea")
     private static let everybody = "https://www.w3.org/ns/activitystreams#Public"
@@ -60,7 +60,7 @@ struct RemoteAPITests {
         try await site.ask("GET", "/api/v1/timelines/home").elements
     }
 
-    @Test("a person is found by name and URL, by people here only, and links that lead nowhere give an empty list")
+    @Test("a person is found by name and URL, by local users only, and links that lead nowhere give an empty list")
     func finding() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer) { site in

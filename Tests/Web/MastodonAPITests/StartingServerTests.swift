@@ -3,7 +3,7 @@ import TupleSpace
 
 @testable import TestGateway
 
-@Suite("What apps are told by a server that has just started")
+@Suite("The API of a server that has just started")
 struct StartingServerTests {
     /// A store that takes a moment to return the position from which its events begin, as after a restart with many
     /// posts.

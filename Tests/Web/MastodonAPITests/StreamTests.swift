@@ -3,7 +3,7 @@ import TupleSpace
 
 @testable import TestGateway
 
-@Suite("What arrives live", .timeLimit(.minutes(5)))
+@Suite("Streaming", .timeLimit(.minutes(5)))
 struct StreamTests {
     private struct People {
         var alice: Application
@@ -74,7 +74,7 @@ struct StreamTests {
         }
     }
 
-    @Test("whom a post names twice and answers is told once, and of whom it answers from the start")
+    @Test("a user whom a reply also names twice is notified once, and the reply has its parent from the start")
     func toldOnce() async throws {
         try await withPeople { people in
             let first = try await people.post("hello", by: people.alice)
@@ -185,7 +185,7 @@ struct StreamTests {
         }
     }
 
-    @Test("posts with pictures alone, and those of other servers, have streams of their own")
+    @Test("posts with pictures alone, and those of other instances, have streams of their own")
     func kindsOfPublicStreams() async throws {
         try await withPeople { people in
             let sockets = try await [follow(people.alice, "public:media"), follow(people.alice, "public:remote")]

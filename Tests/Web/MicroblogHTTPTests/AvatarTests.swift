@@ -5,7 +5,7 @@ import Zlib
 @testable import MicroblogHTTP
 @testable import TestGateway
 
-@Suite("Pictures of who chose none")
+@Suite("Drawn avatars")
 struct AvatarTests {
     /// Pixels of a file that `PalettePNG` wrote, as numbers in its palette. It reads what any decoder would: chunks, packed rows, the filter.
     private struct Decoded {
@@ -74,7 +74,7 @@ struct AvatarTests {
         #expect(header.width == 720 && header.height == 240 && !header.pixels.contains(15) && header.pixels.contains(7))
     }
 
-    @Test("profiles in apps have them, and so has the place itself")
+    @Test("profiles in apps have them, and so has the site itself")
     func served() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")

@@ -7,7 +7,7 @@ import Testing
 @Suite("Full names of people")
 struct LocalNameTests {
     @Test(
-        "mean somebody here, or nobody",
+        "mean a local user, or nobody",
         arguments: [
             ("bob", "bob"), ("@bob", "bob"), ("bob@here.example:8443", "bob"), ("@bob@HERE.example", "bob"),
             ("bob@127.0.0.1:7480", "bob"), ("bob@elsewhere.example", nil), ("bob@", nil), ("@bob@here.example@x", nil),

@@ -24,7 +24,7 @@ struct OtherSitesTests {
         }
     }
 
-    @Test("A browser lets them ask with a token, and read the answer and the position")
+    @Test("A browser lets them ask with a token, and read the response and the position")
     func tokens() async throws {
         try await withAlice { client, headers in
             let question = Self.site.merging([

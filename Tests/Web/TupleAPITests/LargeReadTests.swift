@@ -3,7 +3,7 @@ import Testing
 
 @testable import TupleAPI
 
-@Suite("Answers with many tuples")
+@Suite("Responses with many tuples")
 struct LargeReadTests {
     private final class Running: Sendable {
         let count = Mutex((now: 0, most: 0))
@@ -28,7 +28,7 @@ struct LargeReadTests {
         #expect(running.count.withLock { $0 } == (0, 1))
     }
 
-    @Test("do not wait for one that the cluster does not answer", .timeLimit(.minutes(1)))
+    @Test("do not wait for a read that hangs in the cluster", .timeLimit(.minutes(1)))
     func silentCluster() async throws {
         let reads = LargeReads(places: 1)
         let (answers, cluster) = AsyncStream.makeStream(of: Void.self)

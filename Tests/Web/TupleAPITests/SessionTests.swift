@@ -72,7 +72,7 @@ struct SessionTests {
         }
     }
 
-    @Test("another request under a number that was used is refused, when its reply would be of another kind")
+    @Test("another request under a number that was used is refused, when its response would be of another kind")
     func otherRequest() async throws {
         try await write(1)
         try await withServer(store: store) { client in
@@ -190,7 +190,7 @@ struct SessionTests {
 
     // MARK: - Timeouts
 
-    @Test("one that is silent for its time-out ends: its takes return, and its failure tuples are written")
+    @Test("one that is silent for its timeout ends: its takes return, and its failure tuples are written")
     func expires() async throws {
         try await write(1)
         try await withServer(store: store) { client in
@@ -230,7 +230,7 @@ struct SessionTests {
         }
     }
 
-    @Test("no more replies than the window holds are kept, and acknowledging makes room")
+    @Test("no more responses than the window holds are kept, and acknowledging frees a place")
     func window() async throws {
         try await withServer(store: store) { client in
             let session = try await SessionClient(client)

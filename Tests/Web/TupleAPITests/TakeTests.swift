@@ -35,7 +35,7 @@ struct TakeTests {
         }
     }
 
-    @Test("nothing is gone before the client's machine has acknowledged the reply")
+    @Test("nothing is gone before the client's machine has acknowledged the response")
     func notAcknowledged() async throws {
         let large = Tuple([.string("job"), .string(String(repeating: "x", count: 20_000))])
         _ = try await store.write(large, to: "s", key: nil)
@@ -75,7 +75,7 @@ struct TakeTests {
         #expect(try await count() == 0)
     }
 
-    @Test("a time-out ends it, fractions of a second included")
+    @Test("a timeout ends it, fractions of a second included")
     func timesOut() async throws {
         try await withServer(store: store) { client in
             let reply = try await client.json("/v1/spaces/s/take", #"{"template":["job"],"timeout":0.05}"#)

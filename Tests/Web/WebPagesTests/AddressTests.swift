@@ -4,7 +4,7 @@ import Testing
 
 @testable import TestGateway
 
-@Suite("Addresses as everywhere else")
+@Suite("Addresses as on other sites")
 struct AddressTests {
     private static let browser = ["Accept": "text/html,*/*;q=0.8"]
 

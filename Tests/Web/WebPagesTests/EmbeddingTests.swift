@@ -59,7 +59,7 @@ struct EmbeddingTests {
         }
     }
 
-    @Test("people who come to answer somebody are led to the post or person")
+    @Test("people who come to reply to somebody are led to the post or person")
     func interaction() async throws {
         try await withServer { client in
             for (address, place) in [

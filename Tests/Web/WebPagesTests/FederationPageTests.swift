@@ -50,7 +50,7 @@ struct FederationPageTests {
         #expect(on.status == 200 && on.body.contains("Federation is on"), "\(on)")
     }
 
-    @Test("admins see what is missing, turn it on, and block servers")
+    @Test("admins see what is missing, turn it on, and block instances")
     func admin() async throws {
         try await withSite { client, alice, blog in
             let bob = TestBrowser(client, "bob")
@@ -146,7 +146,7 @@ struct FederationPageTests {
         }
     }
 
-    @Test("a reply from elsewhere shows its author's full name, picture and page")
+    @Test("a remote reply shows its author's full name, avatar and page")
     func people() async throws {
         try await withSite { client, alice, blog in
             try await turnOn(alice, blog)

@@ -41,7 +41,7 @@ struct FindingPeopleTests {
         }
     }
 
-    @Test("new people land at home, which offers topics and a form for a picture until they have one or say no")
+    @Test("new people land at home, which offers topics and a form for an avatar until they have one or say no")
     func firstMinute() async throws {
         try await withPeople(["alice"]) { people in
             let (alice, bob) = (people[0], TestBrowser(people[0].client, "bob"))
@@ -68,7 +68,7 @@ struct FindingPeopleTests {
         }
     }
 
-    @Test("a person's page has only what belongs to that person, and a topic's page nobody from elsewhere")
+    @Test("a person's page has only what belongs to that person, and a topic's page nobody from other topics")
     func belonging() async throws {
         try await withPeople(["alice", "bob"]) { people in
             try await post("A cup of #tea", by: people[0])

@@ -43,7 +43,7 @@ struct FirstVisitTests {
         }
     }
 
-    @Test("shows drawn pictures without a request for each, and the page is packed once for all")
+    @Test("shows drawn avatars without a request for each, and the page is packed once for all")
     func pictures() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")
@@ -58,7 +58,7 @@ struct FirstVisitTests {
         }
     }
 
-    @Test("the drawn pictures are small, and there is one for each name")
+    @Test("the drawn avatars are small, and there is one for each name")
     func drawings() {
         for name in ["alice", "_", "8", "é", ""] {
             let drawing = Avatar.inline(for: name)

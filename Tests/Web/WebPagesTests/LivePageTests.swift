@@ -4,7 +4,7 @@ import Testing
 
 @testable import TestGateway
 
-@Suite("What a page hears while it is open", .timeLimit(.minutes(5)))
+@Suite("Live updates of an open page", .timeLimit(.minutes(5)))
 struct LivePageTests {
     private func withPeople(
         heartbeat: Duration = .seconds(15), _ body: (TestBrowser, TestBrowser) async throws -> Void
@@ -84,7 +84,7 @@ struct LivePageTests {
         }
     }
 
-    @Test("a conversation hears of answers, a moderator of reports")
+    @Test("a conversation hears of replies, a moderator of reports")
     func answers() async throws {
         try await withPeople { alice, bob in
             try await post("who bakes?", by: alice)

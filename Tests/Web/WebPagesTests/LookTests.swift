@@ -28,7 +28,7 @@ struct LookTests {
         }
     }
 
-    @Test("in a conversation an answer says whom it answers only where its place does not, and no topic twice")
+    @Test("in a conversation a reply names its parent's author only if its place does not, and no topic twice")
     func answers() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")

@@ -36,7 +36,7 @@ struct MessagePageTests {
         return tab.firstMatch(of: #/class="badge">(\d+)/#).map { String($0.1) }
     }
 
-    @Test("go from a profile to the people they are for, who read and answer them without making them public")
+    @Test("go from a profile to the people they are for, who read and reply to them without making them public")
     func journey() async throws {
         try await withPeople { alice, bob, carol in
             #expect(try await alice.get("/@bob").body.contains(#"href="/messages/new?to=bob""#))

@@ -2,7 +2,7 @@ import Testing
 
 @testable import TestGateway
 
-@Suite("What moderators and admins do on the page")
+@Suite("Moderation on the page")
 struct ModerationPageTests {
     /// Alice, an admin; bob and carol.
     private func withPeople(

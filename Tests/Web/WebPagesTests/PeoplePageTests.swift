@@ -6,7 +6,7 @@ import TupleSpace
 
 @testable import TestGateway
 
-@Suite("What people do on the page")
+@Suite("Actions of users on the page")
 struct PeoplePageTests {
     /// Alice, an admin, and bob, who has posted.
     private func withPeople(
@@ -242,7 +242,7 @@ struct PeoplePageTests {
         }
     }
 
-    @Test("an answer stands beneath what it answers, and whoever wrote that is told")
+    @Test("a reply is shown below its parent, whose author is notified")
     func answers() async throws {
         try await withPeople { alice, bob, id in
             let reply = try await post("Hello yourself", by: alice, answers: id)

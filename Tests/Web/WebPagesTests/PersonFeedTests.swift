@@ -5,7 +5,7 @@ import Testing
 @Suite("Parts of somebody's posts")
 struct PersonFeedTests {
     @Test(
-        "have a page and feeds each: those with a hashtag, with pictures, and with answers", arguments: ["atom", "rss"])
+        "have a page and feeds each: those with a hashtag, with pictures, and with replies", arguments: ["atom", "rss"])
     func feeds(kind: String) async throws {
         try await withServer { client in
             let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))
@@ -39,7 +39,7 @@ struct PersonFeedTests {
         }
     }
 
-    @Test("the full name of somebody here leads to the page")
+    @Test("the full name of a local user leads to the page")
     func fullName() async throws {
         try await withServer { client in
             try await TestBrowser(client, "alice").setUp()

@@ -21,7 +21,7 @@ struct PostGroupTests {
         groups.groups.map { $0.map(\.status.original.id.rawValue) }
     }
 
-    @Test("an answer stands beneath what it answers, where the newest of them is")
+    @Test("a reply is shown below its parent, at the place of the newest of them")
     func answers() {
         let groups = PostGroups([
             status(9, answers: 5), status(8), status(7, answers: 5), status(5, answers: 2), status(1),
@@ -30,7 +30,7 @@ struct PostGroupTests {
         #expect(Set(groups.missingParents) == [TupleID(2), TupleID(5)])
     }
 
-    @Test("a post that several passed on stands there once, with their names")
+    @Test("a post that several boosted stands there once, with their names")
     func boosts() {
         let groups = PostGroups([status(5, boostedBy: "bob"), status(7), status(5, boostedBy: "eve"), status(5)])
         #expect(ids(groups) == [[5], [7]])
@@ -59,7 +59,7 @@ struct PostGroupTests {
         #expect(groups.groups.indices.allSatisfy { groups.next(after: $0, notBy: "ann") == nil })
     }
 
-    @Test("an answer says how the post begins that it answers, unless its reader mutes who wrote that")
+    @Test("a reply shows the beginning of its parent, unless its reader mutes the parent's author")
     func muted() async throws {
         try await withServer { client in
             let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))
@@ -77,7 +77,7 @@ struct PostGroupTests {
         }
     }
 
-    @Test("a conversation is read from what began it, each answer with what was said to it")
+    @Test("a conversation is read from what began it, each reply with its own replies")
     func tree() {
         let tree = AnswerTree(
             [

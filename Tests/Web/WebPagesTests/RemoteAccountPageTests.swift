@@ -8,7 +8,7 @@ import WebBasics
 
 @testable import TestGateway
 
-@Suite("People elsewhere on pages")
+@Suite("Remote users on pages")
 struct RemoteAccountPageTests {
     private static let page = "/@bea%40b.example"
     private static let person = "/users/bea%40b.example"
@@ -50,7 +50,7 @@ struct RemoteAccountPageTests {
         }
     }
 
-    @Test("visitors must sign in before another server is asked, and a search that fails says why")
+    @Test("visitors must sign in before another instance is asked, and a search that fails says why")
     func refusals() async throws {
         let peer = try await TestPeer.start { request, _ in
             request.target.contains("nobody") ? .init(404) : nil
@@ -67,7 +67,7 @@ struct RemoteAccountPageTests {
         }
     }
 
-    @Test("notifications name the server of somebody elsewhere")
+    @Test("notifications name the instance of a remote user")
     func fullNames() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer) { site in
@@ -87,7 +87,7 @@ struct RemoteAccountPageTests {
         }
     }
 
-    @Test("people who approve their followers find the requests, and answer them")
+    @Test("people who approve their followers find the requests, and accept or reject them")
     func requests() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer) { site in
@@ -116,7 +116,7 @@ struct RemoteAccountPageTests {
         }
     }
 
-    @Test("notifications from limited servers wait on the page until their reader accepts them")
+    @Test("notifications from limited instances wait on the page until their reader accepts them")
     func heldNotifications() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer) { site in
@@ -137,7 +137,7 @@ struct RemoteAccountPageTests {
         }
     }
 
-    @Test("an admin reads who loses followers before the form blocks a server")
+    @Test("an admin reads who loses followers before the form blocks an instance")
     func question() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer) { site in
@@ -151,7 +151,7 @@ struct RemoteAccountPageTests {
         }
     }
 
-    @Test("a server that somebody blocks is in a list, which ends that")
+    @Test("an instance that somebody blocks is in a list, which ends that")
     func blockedServer() async throws {
         let peer = try await TestPeer.start()
         try await FederatedSite.use(peer) { site in

@@ -39,7 +39,7 @@ struct RenderingTests {
                 == link("http://a.example/") + "&quot;onmouseover=&quot;x")
     }
 
-    @Test("names lead to those who have them, here or elsewhere")
+    @Test("names lead to those who have them, local or remote")
     func names() {
         let bob = Account(id: TupleID(1), name: "bob")
         #expect(MessageHTML.render("@Bob", people: [bob]) == "<a href=\"/@bob\">@Bob</a>")
@@ -129,7 +129,7 @@ struct RenderingTests {
         #expect(Figures.milliseconds(0.05) == "0.05" && Figures.milliseconds(.nan) == "–")
     }
 
-    @Test("a user's picture is the same every time and differs between users")
+    @Test("a user's avatar is the same every time and differs between users")
     func avatars() {
         #expect(
             Avatar.svg(for: "alice") == Avatar.svg(for: "alice") && Avatar.svg(for: "alice") != Avatar.svg(for: "alicf")

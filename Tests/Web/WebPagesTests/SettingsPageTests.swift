@@ -173,7 +173,7 @@ struct SettingsPageTests {
         }
     }
 
-    @Test("a profile shows posts first, and answers on a page of their own")
+    @Test("a profile shows posts first, and replies on a page of their own")
     func tabs() async throws {
         try await withPeople { alice, bob in
             func post(_ message: String, answers: String = "", by somebody: TestBrowser) async throws {

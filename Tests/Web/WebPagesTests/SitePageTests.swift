@@ -5,9 +5,9 @@ import TupleSpace
 @testable import TestGateway
 @testable import WebPages
 
-@Suite("Who runs the place")
+@Suite("Administration of the site")
 struct SitePageTests {
-    @Test("what admins say of the place is on its page, in apps and on phones")
+    @Test("what admins say of the site is on its page, in apps and on phones")
     func site() async throws {
         try await withServer { client in
             let (alice, bob) = (TestBrowser(client, "alice"), TestBrowser(client, "bob"))

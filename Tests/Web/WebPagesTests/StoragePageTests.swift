@@ -49,7 +49,7 @@ struct StoragePageTests {
         }
     }
 
-    @Test("who finds no room is told why, and so are admins")
+    @Test("a user who runs out of space is told why, and so are admins")
     func full() async throws {
         try await withPeople(room: 0) { alice, _, app in
             let refused = try await upload(app)

@@ -25,7 +25,7 @@ struct ThreadPageTests {
         return rest.firstRange(of: end).map { rest[..<$0.lowerBound] }
     }
 
-    @Test("begins with what the post answers, marks the post, and leads to earlier and later parts")
+    @Test("begins with the post's ancestors, marks the post, and leads to earlier and later parts")
     func middle() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")
@@ -56,7 +56,7 @@ struct ThreadPageTests {
         }
     }
 
-    @Test("has branches that can be folded, and says who answers whom where the indentation ends")
+    @Test("has branches that can be folded, and says who replies to whom where the indentation ends")
     func branches() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")
@@ -106,7 +106,7 @@ struct ThreadPageTests {
         }
     }
 
-    @Test("opens after posting, with what the new post answers")
+    @Test("opens after posting, with the new post's parent")
     func answering() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")

@@ -102,7 +102,7 @@ struct WayBackTests {
         }
     }
 
-    @Test("on the page of the deleted post itself, they go on at the post that it answered, or at home")
+    @Test("on the page of the deleted post itself, they go on at its parent, or at home")
     func ownPage() async throws {
         try await withPeople { alice, bob in
             let question = try await post("who bakes?", by: alice)

@@ -243,7 +243,7 @@ struct WebTests {
         }
     }
 
-    @Test("pages run nothing from elsewhere, and nothing inline but the one style that their policy names")
+    @Test("pages run nothing from other sites, and nothing inline but the one style that their policy names")
     func headers() async throws {
         _ = try await blog.post(user: "a", topic: "b", message: "c")
         try await withServer(store: store) { client in

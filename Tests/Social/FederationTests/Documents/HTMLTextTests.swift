@@ -2,7 +2,7 @@ import Testing
 
 @testable import Federation
 
-@Suite("Text of HTML from elsewhere")
+@Suite("Text of remote HTML")
 struct HTMLTextTests {
     @Test(
         "is what people see",

@@ -4,7 +4,7 @@ import TupleJSON
 @testable import Federation
 
 /// The documents are our own, in the shapes of those that real instances write.
-@Suite("Documents of other servers")
+@Suite("Documents of other instances")
 struct IncomingDocumentTests {
     private func note(_ object: String, _ activity: String = "") throws -> Note {
         let text = #"{"type":"Create","actor":"https://b.example/bea"\#(activity),"object":\#(object)}"#
@@ -122,7 +122,7 @@ struct IncomingDocumentTests {
             bea.properties == [.init(name: "Pronouns", value: "she")] && bea.sharedInbox == "https://b.example/inbox")
     }
 
-    @Test("people whose inbox is elsewhere are refused, as they would let us attack others")
+    @Test("actors whose inbox is on another host are refused, as they would let us attack others")
     func foreignInbox() throws {
         #expect(try person(#""inbox":"https://c.example/inbox""#) == nil)
         let bea = try person(#""inbox":"https://b.example/i","endpoints":{"sharedInbox":"https://c.example/inbox"}"#)
@@ -161,7 +161,7 @@ struct IncomingDocumentTests {
         #expect(try audience("https://b.example/users/bea", "https://b.example/users/carol/followers") == .direct)
     }
 
-    @Test("nobody can claim the key of another server")
+    @Test("nobody can claim the key of another instance")
     func foreignKey() throws {
         let key =
             #""publicKey":{"id":"https://c.example/carol#main-key","owner":"https://b.example/bea","publicKeyPem":"PEM"}"#

@@ -3,7 +3,7 @@ import TupleJSON
 
 @testable import Federation
 
-@Suite("Documents for other servers")
+@Suite("Documents for other instances")
 struct OutgoingDocumentTests {
     private static let day: UInt64 = 1_797_753_600_000
     private static let everybody = "https://www.w3.org/ns/activitystreams#Public"

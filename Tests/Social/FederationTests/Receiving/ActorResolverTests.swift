@@ -3,7 +3,7 @@ import TupleJSON
 
 @testable import Federation
 
-@Suite("The search for a person")
+@Suite("The actor resolver")
 struct ActorResolverTests {
     private static let bea = RemotePerson(
         id: "https://b.example/users/bea", name: "bea@b.example", inbox: "https://b.example/users/bea/inbox")
@@ -41,7 +41,7 @@ struct ActorResolverTests {
     }
 
     /// `ann@example.com` lives at `social.example.com`.
-    @Test("a name may belong to another server than the id")
+    @Test("a name may belong to another instance than the id")
     func split() {
         let id = "https://social.example.com/ann"
         var web = TestWeb()
@@ -54,7 +54,7 @@ struct ActorResolverTests {
         #expect(run(ActorResolver(id: id, now: 1), &web) == found && web.fetched.count == 9)
     }
 
-    @Test("no server can name the people of another one")
+    @Test("no instance can name the people of another one")
     func stolenNames() {
         var web = TestWeb()
         web.add(Self.bea)
@@ -108,7 +108,7 @@ struct ActorResolverTests {
         #expect(run(ActorResolver(id: Self.bea.id, now: 1), &web) == .gone)
     }
 
-    @Test("two servers that refer to each other get three requests")
+    @Test("two instances that refer to each other get three requests")
     func circle() {
         var web = TestWeb()
         for (one, other) in [("b", "c"), ("c", "b")] {

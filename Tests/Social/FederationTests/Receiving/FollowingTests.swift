@@ -63,7 +63,7 @@ struct FollowingTests {
         #expect(try !send(secret, TestState()).isUncertain)
     }
 
-    @Test("posts here that are not for everybody get likes and answers from those who may read them")
+    @Test("local posts that are not public get likes and replies from those who may read them")
     func limitedPosts() throws {
         let post = "https://a.example/posts/8"
         let answer = activity("Create", note(#""\#(Self.ada)""#, #","inReplyTo":"\#(post)""#))
@@ -85,7 +85,7 @@ struct FollowingTests {
 
     // MARK: - Boosts
 
-    @Test("a boosted post is fetched from its own server, with its author")
+    @Test("a boosted post is fetched from its own instance, with its author")
     func boosts() throws {
         let (carol, id) = (TestInbox.person("carol", at: "c.example", key: TestKey.ada), "https://c.example/p/1")
         var web = TestWeb()
@@ -119,7 +119,7 @@ struct FollowingTests {
         #expect(try send(activity("Announce", "\"\(id)\""), following, web).summary == "202")
     }
 
-    @Test("a boost that is undone before its post is fetched leaves a mark")
+    @Test("a boost that is undone before its post is fetched is remembered")
     func undoneBoosts() throws {
         let boost = activity("Announce", "\"https://c.example/p/1\"")
         guard case .undo(.boost(let post), let id)? = try send(activity("Undo", boost), following).verified?.kind else {
@@ -157,7 +157,7 @@ struct FollowingTests {
         for shape in shapes { #expect(try send(activity("Accept", shape), state).summary == "202") }
     }
 
-    @Test("nobody can accept for others, and an answer to a former follow does not count")
+    @Test("nobody can accept for others, and an Accept of a former follow does not count")
     func strangeAccepts() throws {
         let others = [
             #"{"type":"Follow","actor":"\#(Self.ada)","object":"https://c.example/carol"}"#,
@@ -211,7 +211,7 @@ struct FollowingTests {
 
     // MARK: - Reports
 
-    @Test("other servers report people and posts here")
+    @Test("other instances report local users and posts")
     func reports() throws {
         let site = TestInbox.person("b.example", at: "b.example", key: TestKey.bea)
         var web = TestWeb()

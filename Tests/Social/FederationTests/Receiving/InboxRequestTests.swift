@@ -88,7 +88,7 @@ struct InboxRequestTests {
 
     // MARK: - Refused without a fetch
 
-    @Test("what concerns nobody here is answered at once, also by strangers")
+    @Test("an activity that concerns no local user gets its response at once, also from strangers")
     func unconcerned() throws {
         let activities = [
             activity("Follow", "\"https://a.example/users/nobody\""), activity("Follow", "\"https://c.example/x\""),
@@ -130,7 +130,7 @@ struct InboxRequestTests {
         #expect(try status(activity("Follow", "\"\(Self.ada)\"", by: "https://a.example/users/carl")) { _ in } == 403)
     }
 
-    @Test("blocked servers and people get 403, and those who block each other nothing")
+    @Test("blocked instances and people get 403, and those who block each other nothing")
     func blocked() throws {
         let follow = activity("Follow", "\"\(Self.ada)\"")
         for host in ["b.example", "bea@b.example"] {
@@ -197,7 +197,7 @@ struct InboxRequestTests {
 
     // MARK: - Forwarded
 
-    @Test("what somebody else forwards is fetched from its own server, if people here know the one who forwards")
+    @Test("a forwarded activity is fetched from its origin, if this instance knows the forwarder")
     func forwarded() throws {
         let (carol, id) = (Self.person("carol", at: "c.example", key: TestKey.ada), "https://c.example/p/1")
         var web = TestWeb()
@@ -233,7 +233,7 @@ struct InboxRequestTests {
         #expect(result.verified?.person == carol)
     }
 
-    @Test("nobody changes or deletes what others wrote on the same server")
+    @Test("nobody changes or deletes what others wrote on the same instance")
     func othersPosts() throws {
         var state = acquainted
         state.posts["https://b.example/p/4"] = KnownPost(id: 4, author: "dan@b.example", isForAll: true)

@@ -3,7 +3,7 @@ import TupleJSON
 
 @testable import Federation
 
-@Suite("The search for what is at an address")
+@Suite("The search for the actor or post at an address")
 struct AddressSearchTests {
     private static let bea = RemotePerson(
         id: "https://b.example/users/bea", name: "bea@b.example", inbox: "https://b.example/users/bea/inbox")
@@ -96,7 +96,7 @@ struct AddressSearchTests {
         #expect(try find("https://c.example/3", web) == Result("nothing", 1))
     }
 
-    @Test("circles end, and blocked servers are not asked")
+    @Test("circles end, and blocked instances are not asked")
     func limits() throws {
         var web = web
         for (one, other) in [("1", "2"), ("2", "1")] {

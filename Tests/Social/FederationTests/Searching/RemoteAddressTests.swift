@@ -61,7 +61,7 @@ struct RemoteAddressTests {
         ])
     func others(_ text: String) throws { #expect(try read(text) == nil) }
 
-    @Test("international names are written as other servers know them")
+    @Test("international names are written as other instances know them")
     func international() throws { #expect(try read("@bea@Bücher.example") == .name("bea@xn--bcher-kva.example")) }
 
     @Test("long and strange text takes no time", arguments: [")", "@", "/@", "\u{301}", "(", ".", "ü."])

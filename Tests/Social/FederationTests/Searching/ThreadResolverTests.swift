@@ -4,7 +4,7 @@ import TupleJSON
 @testable import Federation
 
 /// Threads and outboxes, in the shapes that real instances write.
-@Suite("The search for several posts")
+@Suite("The thread resolver")
 struct ThreadResolverTests {
     private static func person(_ user: String, _ host: String) -> RemotePerson {
         let id = "https://\(host)/users/\(user)"
@@ -82,7 +82,7 @@ struct ThreadResolverTests {
 
     // MARK: - Below
 
-    @Test("answers are listed in many ways")
+    @Test("replies are listed in many ways")
     func below() throws {
         var web = TestWeb()
         let (root, own, other) = (Self.url(1), Self.note(2, answers: Self.url(1)), Self.url(3, Self.carl))
@@ -109,7 +109,7 @@ struct ThreadResolverTests {
         #expect(try find(.below(root), web) == Result([], 1))
     }
 
-    @Test("answers to answers are found, too, and come after them")
+    @Test("replies to replies are found, too, and come after them")
     func deep() throws {
         var web = TestWeb()
         web[Self.url(1)] = Self.note(1, #","replies":["\#(Self.url(2))"]"#)

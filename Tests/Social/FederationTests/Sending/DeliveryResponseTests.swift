@@ -4,7 +4,7 @@ import TupleSpace
 @testable import Federation
 
 /// One instance after another would be too slow if a thousand people of one instance move here.
-@Suite("Answers to follows")
+@Suite("Delivery of responses to follows")
 struct DeliveryResponseTests {
     private static let start: UInt64 = 1_797_753_600_000
     private static let minute: UInt64 = 60_000
@@ -36,7 +36,7 @@ struct DeliveryResponseTests {
         scheduler.finish(.deliver(entry, to: "b"), status == 0 ? .silence : .answered(status: status), at: time)
     }
 
-    @Test("several people are answered together, and a later post waits for them")
+    @Test("several Accepts go out together, and a later post waits for them")
     func together() {
         let entries = [entry(1, to: "x"), entry(2, to: "y"), entry(3, to: "z"), entry(4, to: nil)]
         var scheduler = DeliveryScheduler(entries, [], [])
@@ -58,7 +58,7 @@ struct DeliveryResponseTests {
         #expect(scheduler.position == id(4) && scheduler.hosts.isEmpty)
     }
 
-    @Test("two answers to one person keep their order")
+    @Test("two responses to one actor keep their order")
     func order() {
         var scheduler = DeliveryScheduler([entry(1, to: "x"), entry(2, .reject, to: "x")], [], [])
         #expect(begin(&scheduler) == [1])
@@ -75,7 +75,7 @@ struct DeliveryResponseTests {
         #expect(begin(&scheduler) == [3])
     }
 
-    @Test("a thousand people of one server are answered eight at a time")
+    @Test("a thousand actors of one instance get their Accepts eight at a time")
     func many() {
         var scheduler = DeliveryScheduler((1...1_000).map { entry($0, to: "\($0)") }, [], [])
         var (rounds, sent) = (0, Set<Int>())
@@ -89,7 +89,7 @@ struct DeliveryResponseTests {
         #expect(sent.count == 1_000 && rounds <= 1_000 / FederationLimits.followsAtOnce + 10)
     }
 
-    @Test("a server that does not answer gets single tries until it does")
+    @Test("an unreachable instance gets single attempts until it responds")
     func silence() {
         var scheduler = DeliveryScheduler((1...20).map { entry($0, to: "\($0)") }, [], [])
         for number in begin(&scheduler) { finish(&scheduler, number, 0) }

@@ -3,7 +3,7 @@ import TupleSpace
 
 @testable import Federation
 
-@Suite("The courier")
+@Suite("The delivery scheduler")
 struct DeliverySchedulerTests {
     private static let minute: UInt64 = 60_000
     private static let start: UInt64 = 1_797_753_600_000
@@ -91,7 +91,7 @@ struct DeliverySchedulerTests {
 
     // MARK: - Order
 
-    @Test("each server gets its acts one at a time, in their order")
+    @Test("each instance gets its activities one at a time, in their order")
     func order() {
         let to = Everybody(["b", "c"])
         var scheduler = DeliveryScheduler([entry(2), entry(1)], [], [])
@@ -109,7 +109,7 @@ struct DeliverySchedulerTests {
         #expect(begin(&scheduler, at: Self.start, to) == ["b": [3]])
     }
 
-    @Test("if all servers have everything, one record says so")
+    @Test("if all instances have everything, one record says so")
     func records() {
         let to = Everybody(["b", "c"])
         var (scheduler, space) = (DeliveryScheduler([entry(1)], [], []), Space())
@@ -150,7 +150,7 @@ struct DeliverySchedulerTests {
 
     // MARK: - Unreachable instances
 
-    @Test("a server that does not answer is tried at longer and longer intervals, and then gets everything")
+    @Test("an unreachable instance is retried at longer and longer intervals, and then gets everything")
     func silence() {
         let to = Everybody(["b"])
         var (scheduler, space, now) = (DeliveryScheduler([entry(1)], [], []), Space(), Self.start)
@@ -184,7 +184,7 @@ struct DeliverySchedulerTests {
         #expect(space.hosts.map(\.host) == [HostRecord.others] && scheduler.hosts.isEmpty)
     }
 
-    @Test("after a week, a silent server gets one try a day")
+    @Test("after a week, an unreachable instance gets one attempt a day")
     func longSilence() {
         let pause = HostProgress.pause(30, silence: FederationLimits.silenceMilliseconds, for: "b")
         #expect((0.79...1.21).contains(Double(pause) / Double(FederationLimits.day)))
@@ -192,7 +192,7 @@ struct DeliverySchedulerTests {
         #expect(HostProgress.pause(1, wanted: .max, for: "b") == FederationLimits.longestPause)
     }
 
-    @Test("a silent server that sends something is tried at once, but not more than once a minute")
+    @Test("an unreachable instance that sends something is retried at once, but at most once a minute")
     func heard() {
         let to = Everybody(["b"])
         var (scheduler, space) = (DeliveryScheduler([entry(1)], [], []), Space())
@@ -214,7 +214,7 @@ struct DeliverySchedulerTests {
                     space: FederationSpaces.hosts, .init(Template(["heard", "b"].map { .literal(.string($0)) })))))
     }
 
-    @Test("1,000 silent servers need no memory and no question for each act")
+    @Test("1,000 unreachable instances need no memory and no query for each activity")
     func manySilent() {
         let to = Everybody(Set((1...1_000).map { "dead\($0)" }))
         var scheduler = DeliveryScheduler([entry(1)], [], [])
@@ -235,7 +235,7 @@ struct DeliverySchedulerTests {
 
     // MARK: - Refusals
 
-    @Test("an act that a server refuses for now is retried separately, with later ones about the same post")
+    @Test("an activity that an instance refuses for now is retried separately, with later ones about its post")
     func late() throws {
         let to = Everybody(["b"])
         let entries = [entry(1), entry(2, .edit, of: 1), entry(3), entry(4, .delete, of: 1)]
@@ -263,7 +263,7 @@ struct DeliverySchedulerTests {
         #expect(space.late.isEmpty && begin(&scheduler, at: now, to).isEmpty)
     }
 
-    @Test("behind a proxy, a server that is down gets its acts in order later, and none stops the others for ever")
+    @Test("an instance that is down behind a proxy gets its activities later in order, and none blocks for ever")
     func downBehindProxy() {
         let to = Everybody(["b"])
         var (scheduler, now) = (DeliveryScheduler([entry(1), entry(2)], [], []), Self.start)
@@ -283,7 +283,7 @@ struct DeliverySchedulerTests {
         #expect(begin(&scheduler, at: now, to) == ["b": [2]])
     }
 
-    @Test("a server that refuses everything counts as silent")
+    @Test("an instance that refuses everything counts as unreachable")
     func refusing() {
         let to = Everybody(["b"])
         let count = FederationLimits.latePerHost + 1
@@ -340,7 +340,7 @@ struct DeliverySchedulerTests {
         #expect(next.nextDue == Self.start - 1_000_000 + Self.minute)
     }
 
-    @Test("a person's acts are limited, but not those by servers")
+    @Test("a user's outbox entries are limited, but not those that servers write")
     func limit() {
         let to = Everybody(["b"])
         var entries = (1...700).map { entry($0) }
@@ -355,7 +355,7 @@ struct DeliverySchedulerTests {
         _ = to
     }
 
-    @Test("an act whose lease has ended is left out")
+    @Test("an activity whose lease has ended is left out")
     func removed() {
         let to = Everybody(["b"])
         var scheduler = DeliveryScheduler((1...3).map { entry($0) }, [], [])

@@ -77,7 +77,7 @@ struct SignatureTests {
         #expect(!signature.isValid(for: post(), by: Self.publicKey, host: "c.example"))
     }
 
-    @Test("what proves nothing is found without a key")
+    @Test("a signature that proves nothing is recognized without a key")
     func problems() throws {
         func problem(
             _ change: (inout RequestSignature) -> Void, _ request: SignedRequest? = nil, date: UInt64? = Self.time,

@@ -4,7 +4,7 @@ import TupleJSON
 
 @testable import Federation
 
-@Suite("Who asks for a document")
+@Suite("The signer of a request for a document")
 struct SignerCheckTests {
     private static let (now, bea) = (TestInbox.now, TestInbox.bea)
 
@@ -70,7 +70,7 @@ struct SignerCheckTests {
         #expect(try check(web) == "503 1")
     }
 
-    @Test("blocked servers and people get 403, and are not asked")
+    @Test("blocked instances and people get 403, and are not asked")
     func blocked() throws {
         var (web, state) = (TestWeb(), TestState())
         web.add(Self.bea)

@@ -26,7 +26,9 @@ struct FederationSimulationTests {
         #expect(failures.isEmpty, "\(failures.count) of \(Self.seeds): \(failures.prefix(3).joined(separator: "\n"))")
     }
 
-    @Test("what is written apart gets lost or doubled", arguments: FederatedWorld.Mutation.allCases)
+    @Test(
+        "steps that are written apart from their transaction get lost or doubled",
+        arguments: FederatedWorld.Mutation.allCases)
     func mutations(_ mutation: FederatedWorld.Mutation) {
         let isFound = (1...60).contains { FederatedWorld(seed: $0, mutation: mutation).run() != nil }
         #expect(isFound)

@@ -3,7 +3,7 @@ import InputFiles
 @testable import Microblog
 import Testing
 
-@Suite("Lists of rules for other servers")
+@Suite("Lists of rules for other instances")
 struct BlocklistTests {
     /// The rows of a list, as `host kind comment`.
     private func read(_ text: String, usual kind: HostRule.Kind = .block) throws -> [String] {
@@ -50,7 +50,7 @@ struct BlocklistTests {
         ])
     func variants(_ text: String) throws { #expect(try read(text) == Self.meaning, "\(text)") }
 
-    @Test("may have only a server in each line")
+    @Test("may have only an instance in each line")
     func lines() throws {
         let text = """
             # Friends don't "quote
@@ -79,7 +79,7 @@ struct BlocklistTests {
     }
 
     @Test(
-        "do not block the server of a reason", arguments: ["https://good.example/@admin/1", "reporter@good.example"],
+        "do not block the instance of a reason", arguments: ["https://good.example/@admin/1", "reporter@good.example"],
         [",", " "])
     func reasons(_ reason: String, _ separator: String) throws {
         #expect(try read("bad.example\(separator)\(reason)") == ["bad.example block \(reason)"])
@@ -92,7 +92,7 @@ struct BlocklistTests {
         #expect(try Blocklist(text, usual: .block).leftOut.reasons.map(\.count) == [1])
     }
 
-    @Test("that name a server twice mean the stricter rule")
+    @Test("that name an instance twice mean the stricter rule")
     func twice() throws {
         #expect(try read("a.example,silence\na.example,suspend\na.example,noop") == ["a.example block"])
     }

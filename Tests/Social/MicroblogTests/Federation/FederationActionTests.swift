@@ -3,9 +3,9 @@ import Federation
 import Testing
 import TupleSpace
 
-@Suite("What other servers learn of people here")
+@Suite("Outbox entries for local actions")
 struct FederationActionTests {
-    @Test("posts, edits and deletions are told in their own transactions, and an undone deletion is not")
+    @Test("posts, edits and deletions are queued in their own transactions, and an undone deletion is not")
     func posts() async throws {
         try await FederatedMicroblog.use { site in
             let post = try await site.post("hello")
@@ -24,7 +24,7 @@ struct FederationActionTests {
         }
     }
 
-    @Test("an edit is told even if another post has the same text")
+    @Test("an edit is queued even if another post has the same text")
     func alike() async throws {
         try await FederatedMicroblog.use { site in
             _ = try await site.post("hello")
@@ -36,7 +36,7 @@ struct FederationActionTests {
         }
     }
 
-    @Test("private posts, private topics, imported posts and raw tuples stay here")
+    @Test("private posts, private topics, imported posts and raw tuples are not federated")
     func secrets() async throws {
         try await FederatedMicroblog.use { site in
             var rights = TopicRights()
@@ -67,7 +67,7 @@ struct FederationActionTests {
         }
     }
 
-    @Test("likes and boosts are told to those whom they concern")
+    @Test("likes and boosts are sent to those whom they concern")
     func marks() async throws {
         try await FederatedMicroblog.use { site in
             let own = try await site.post("hello")
@@ -89,7 +89,7 @@ struct FederationActionTests {
         }
     }
 
-    @Test("profiles, suspensions and deleted accounts are told")
+    @Test("profiles, suspensions and deleted accounts are federated")
     func accounts() async throws {
         try await FederatedMicroblog.use { site in
             await site.receive(.follow("bob"))
@@ -127,7 +127,7 @@ struct FederationActionTests {
         }
     }
 
-    @Test("users can write only acts in their own names")
+    @Test("users can write only outbox entries in their own names")
     func rights() async throws {
         try await FederatedMicroblog.use { site in
             let (bob, space) = (site.test.raw("bob"), FederationSpaces.out)

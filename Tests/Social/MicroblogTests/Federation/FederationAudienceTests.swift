@@ -3,7 +3,7 @@ import Federation
 import Testing
 import TupleSpace
 
-@Suite("Who elsewhere gets a post that is not for everybody")
+@Suite("Remote recipients of posts that are not public")
 struct FederationAudienceTests {
     private typealias Site = FederatedMicroblog
 
@@ -20,7 +20,7 @@ struct FederationAudienceTests {
         try await site.blog.relationships.answer(requestBy: person, isAccepted: true, as: site.bob)
     }
 
-    @Test("posts for followers stay here unless their author approves each follower")
+    @Test("posts for followers are not federated unless their author approves each follower")
     func open() async throws {
         try await Site.use { site in
             try await follow(site, "bea")
@@ -88,7 +88,7 @@ struct FederationAudienceTests {
         }
     }
 
-    @Test("only its readers' servers learn that a post for followers is deleted")
+    @Test("only its readers' instances learn that a post for followers is deleted")
     func deletionForFollowers() async throws {
         try await Site.use { site in
             try await approve(true, site, as: site.bob)
@@ -112,7 +112,7 @@ struct FederationAudienceTests {
         }
     }
 
-    @Test("direct posts go to the people whom they mention, also to those whom nobody here knows yet")
+    @Test("direct posts go to the people whom they mention, also to those whom this instance does not know yet")
     func direct() async throws {
         try await Site.use { site in
             let federation = site.federation
@@ -187,7 +187,7 @@ struct FederationAudienceTests {
         }
     }
 
-    @Test("private topics stay here, whoever is mentioned")
+    @Test("private topics are not federated, whoever is mentioned")
     func privateTopics() async throws {
         try await Site.use { site in
             try await approve(true, site, as: site.bob)
@@ -208,7 +208,7 @@ struct FederationAudienceTests {
         }
     }
 
-    @Test("the deletion of a post is told although its topic has become private since")
+    @Test("the deletion of a post is delivered although its topic has become private since")
     func closedTopic() async throws {
         try await Site.use { site in
             let post = try await site.blog.posts.post(Draft(message: "x", topic: "board"), as: site.bob)
@@ -221,7 +221,7 @@ struct FederationAudienceTests {
         }
     }
 
-    @Test("an answer to a post that is not for everybody goes only to its own readers")
+    @Test("a reply to a post that is not for everybody goes only to its own readers")
     func answers() async throws {
         try await Site.use { site in
             try await approve(true, site, as: site.bob)

@@ -4,7 +4,7 @@ import Synchronization
 import Testing
 import TupleSpace
 
-@Suite("Finding people and posts on other servers")
+@Suite("Finding people and posts on other instances")
 struct FederationFindingTests {
     private typealias Site = FederatedMicroblog
 
@@ -104,7 +104,7 @@ struct FederationFindingTests {
     }
 }
 
-@Suite("Which posts from elsewhere are here")
+@Suite("The table of remote posts")
 struct RemotePostTableTests {
     @Test("a table of hashes finds the same as a dictionary", arguments: UInt64(1)...4)
     func compared(seed: UInt64) {
@@ -136,7 +136,7 @@ struct RemotePostTableTests {
         }
     }
 
-    @Test("a post cannot claim the page of another server, nor hide a post by its page")
+    @Test("a post cannot claim the page of another instance, nor hide a post by its page")
     func pages() {
         var table = RemotePostTable()
         table.add(1, RemoteOrigin(uri: "https://b.example/p/1"), bytes: 100)

@@ -3,7 +3,7 @@ import Federation
 import Testing
 import TupleSpace
 
-@Suite("Follows between this site and others")
+@Suite("Follows between this instance and others")
 struct FederationFollowTests {
     private typealias Site = FederatedMicroblog
 
@@ -13,7 +13,7 @@ struct FederationFollowTests {
         try await site.blog.accounts.set(preferences, as: site.bob)
     }
 
-    @Test("a follow of somebody elsewhere counts once they accept, and ends with a refusal")
+    @Test("a follow of a remote user counts once they accept, and ends with a Reject")
     func elsewhere() async throws {
         try await Site.use { site in
             let (relationships, bea) = (site.blog.relationships, AccountName("bea@b.example"))
@@ -47,7 +47,7 @@ struct FederationFollowTests {
         }
     }
 
-    @Test("a follow from elsewhere waits for the answer, which is told")
+    @Test("a remote follow waits for the user's decision, which is delivered")
     func waiting() async throws {
         try await Site.use { site in
             try await approve(true, site)
@@ -72,7 +72,7 @@ struct FederationFollowTests {
         }
     }
 
-    @Test("all who wait elsewhere are accepted once nobody must wait")
+    @Test("all waiting remote followers are accepted once approval is turned off")
     func opening() async throws {
         try await Site.use { site in
             await site.receive(.follow("bob"), by: Site.person("early"), id: "https://b.example/f/0")
@@ -111,7 +111,7 @@ struct FederationFollowTests {
         }
     }
 
-    @Test("whoever takes over a name gets neither the follows of the former owner nor their place")
+    @Test("the new owner of a name gets neither the follows of the former owner nor their place")
     func namesakes() async throws {
         try await Site.use { site in
             var ben = Site.person("ben")
@@ -129,7 +129,7 @@ struct FederationFollowTests {
         }
     }
 
-    @Test("nobody hears of a server that they block, and nobody there follows them")
+    @Test("a user sees nothing from an instance that they block, and nobody there follows them")
     func hosts() async throws {
         try await Site.use { site in
             let (relationships, answered) = (site.blog.relationships, try site.known(try await site.post("hello")))

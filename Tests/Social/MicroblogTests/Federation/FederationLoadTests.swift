@@ -26,7 +26,7 @@ struct FederationLoadTests {
         }
     }
 
-    @Test("before a server ignores an activity, it waits for what others have just written")
+    @Test("before a server ignores an activity, it waits for the latest writes of the other servers")
     func lateOfFollows() async throws {
         try await Site.use { site in
             let store = LateStore(site.test.store, late: BlogSpaces.relations)
@@ -63,7 +63,7 @@ struct FederationLoadTests {
         index.change(FederationSpaces.people, tuple, isPresent: isPresent, nil)
     }
 
-    @Test("a server is linked while a follow links anybody there, in any order of tuples", arguments: UInt64(1)...4)
+    @Test("an instance is linked while a follow links anybody there, in any order of tuples", arguments: UInt64(1)...4)
     func links(seed: UInt64) {
         var (random, index) = (SeededGenerator(state: seed), FederationIndex())
         let people = (0..<6).map { Site.person("p\($0)", at: "\($0 % 2).example") }
@@ -84,7 +84,7 @@ struct FederationLoadTests {
         }
     }
 
-    @Test("chores that fail are done later, if they are still needed")
+    @Test("maintenance that fails is done later, if it is still needed")
     func failedMaintenance() {
         var index = FederationIndex()
         let follow = RemoteFollow(of: "ada", by: "bea@b.example", id: "1").fields

@@ -3,7 +3,7 @@ import Federation
 import Testing
 import TupleSpace
 
-@Suite("The memory that other servers may use")
+@Suite("The memory that other instances may use")
 struct FederationMemoryTests {
     private typealias Site = FederatedMicroblog
     private static let limit: UInt64 = 1 << 20
@@ -28,7 +28,7 @@ struct FederationMemoryTests {
         }
     }
 
-    @Test("the last room is for people here, and deletions still arrive")
+    @Test("the last of the memory is for local users, and deletions still arrive")
     func lastRoom() async throws {
         try await Site.use(memoryLimit: Self.limit) { site in
             let (server, post) = (site.blog.database.server, try site.known(try await site.post("hello")))

@@ -3,7 +3,7 @@ import Federation
 import Testing
 import TupleSpace
 
-@Suite("Moving between servers")
+@Suite("Moving between instances")
 struct FederationMovingTests {
     private typealias Site = FederatedMicroblog
 
@@ -15,7 +15,7 @@ struct FederationMovingTests {
         }
     }
 
-    @Test("whoever moves here names the old account, and people here follow them at once")
+    @Test("a user who moves here names the old account, and local users follow them at once")
     func here() async throws {
         try await Site.use { site in
             let (blog, old) = (site.blog, Site.person("bob", at: "old.example"))
@@ -51,7 +51,7 @@ struct FederationMovingTests {
         }
     }
 
-    @Test("follows of somebody who moves between other servers are moved, too")
+    @Test("follows of somebody who moves between other instances are moved, too")
     func elsewhere() async throws {
         try await Site.use { site in
             let old = Site.person("bea")
@@ -102,7 +102,7 @@ struct FederationMovingTests {
         }
     }
 
-    @Test("whoever leaves takes the followers along, once the new account names this one")
+    @Test("a user who moves away takes the followers along, once the new account names this one")
     func away() async throws {
         try await Site.use { site in
             var new = Site.person("bob", at: "new.example")

@@ -3,11 +3,11 @@ import Federation
 import Testing
 import TupleSpace
 
-@Suite("Posts from elsewhere that people here read")
+@Suite("Remote posts that local users read")
 struct FederationReadingTests {
     private typealias Site = FederatedMicroblog
 
-    @Test("posts of followed people are on the home timeline, and visitors see only what is below posts from here")
+    @Test("posts of followed people are on the home timeline, and visitors see only those below local posts")
     func followed() async throws {
         try await Site.use { site in
             let timelines = site.blog.timelines
@@ -36,7 +36,7 @@ struct FederationReadingTests {
         }
     }
 
-    @Test("posts stay when somebody here writes the first one that is not for everybody")
+    @Test("posts stay when a local user writes the first one that is not for everybody")
     func firstLimitedPost() async throws {
         try await Site.use { site in
             try await site.letFollow(Site.person("bea"), as: site.alice)
@@ -46,7 +46,7 @@ struct FederationReadingTests {
         }
     }
 
-    @Test("a post for followers is for followers here and those whom it mentions, and an edit does not open it")
+    @Test("a post for followers is for local followers and those whom it mentions, and an edit does not open it")
     func forFollowers() async throws {
         try await Site.use { site in
             try await site.letFollow(Site.person("bea"), as: site.alice)
@@ -70,7 +70,7 @@ struct FederationReadingTests {
         }
     }
 
-    @Test("an answer finds its post, whichever comes first and however", arguments: [false, true], [false, true])
+    @Test("a reply finds its parent, whichever arrives first and however", arguments: [false, true], [false, true])
     func threads(_ isAnswerFirst: Bool, _ isFetched: Bool) async throws {
         try await Site.use { site in
             let bea = Site.person("bea")
@@ -185,7 +185,7 @@ struct FederationReadingTests {
         }
     }
 
-    @Test("an expired post leaves nothing behind, and an answer from here keeps the posts above it")
+    @Test("an expired post leaves nothing behind, and a local reply keeps the posts above it")
     func expired() async throws {
         try await Site.use { site in
             try await site.letFollow(Site.person("bea"), as: site.alice)
@@ -210,7 +210,7 @@ struct FederationReadingTests {
         }
     }
 
-    @Test("beyond the limit, the oldest posts go first that nobody answered or marked")
+    @Test("beyond the limit, the oldest posts go first that nobody replied to or liked")
     func limit() async throws {
         try await Site.use { site in
             try await site.letFollow(Site.person("bea"), as: site.alice)

@@ -4,7 +4,7 @@ import Testing
 import TupleJSON
 import TupleSpace
 
-@Suite("What people elsewhere do here")
+@Suite("Activities of remote users")
 struct FederationReceivingTests {
     private typealias Site = FederatedMicroblog
 
@@ -135,7 +135,7 @@ struct FederationReceivingTests {
         }
     }
 
-    @Test("a public reply does not stay public if its author closes it, though the new version is for nobody here")
+    @Test("a public reply does not stay public if its author closes it, though the new version is for no local user")
     func closedLater() async throws {
         try await Site.use { site in
             let answered = try site.known(try await site.post("hello"))
@@ -147,7 +147,7 @@ struct FederationReceivingTests {
         }
     }
 
-    @Test("an answer to a secret post does not reveal its topic")
+    @Test("a reply to a secret post does not reveal its topic")
     func secretTopics() async throws {
         try await Site.use { site in
             var rights = TopicRights()
@@ -222,7 +222,7 @@ struct FederationReceivingTests {
         }
     }
 
-    @Test("a post that somebody here likes stays for a year")
+    @Test("a post that a local user likes stays for a year")
     func leases() async throws {
         try await Site.use { site in
             let post = try site.known(try await site.post("hello"))

@@ -3,7 +3,7 @@ import Federation
 import Testing
 import TupleSpace
 
-@Suite("Reports between servers")
+@Suite("Reports between instances")
 struct FederationReportTests {
     private typealias Site = FederatedMicroblog
 
@@ -17,7 +17,7 @@ struct FederationReportTests {
         try await site.blog.moderation.reports(for: site.alice).reports
     }
 
-    @Test("one from elsewhere names the server, and shows only posts that are known there")
+    @Test("a remote report names its instance, and shows only posts that are known there")
     func received() async throws {
         try await Site.use { site in
             let post = try site.known(try await site.post("hello"))
@@ -39,7 +39,7 @@ struct FederationReportTests {
         }
     }
 
-    @Test("those from elsewhere are bounded, and a rule can refuse them")
+    @Test("remote reports are limited, and a rule can refuse them")
     func bounded() async throws {
         try await Site.use { site in
             for number in 0..<(BlogLimits.reportsPerPerson + 5) {
@@ -56,7 +56,7 @@ struct FederationReportTests {
         }
     }
 
-    @Test("one about somebody elsewhere is sent without the reporter's name, if the reporter wants that")
+    @Test("one about a remote user is sent without the reporter's name, if the reporter wants that")
     func forwarded() async throws {
         try await Site.use { site in
             let post = try site.known(try await site.post("hello"))

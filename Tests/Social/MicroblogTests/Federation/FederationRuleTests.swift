@@ -4,7 +4,7 @@ import Synchronization
 import Testing
 import TupleSpace
 
-@Suite("Rules for other servers")
+@Suite("Rules for other instances")
 struct FederationRuleTests {
     private typealias Site = FederatedMicroblog
 
@@ -73,7 +73,7 @@ struct FederationRuleTests {
         }
     }
 
-    @Test("only allowed servers federate if an admin wants that, and nobody is forgotten")
+    @Test("only allowed instances federate if an admin wants that, and nobody is forgotten")
     func allowed() async throws {
         try await Site.use { site in
             let federation = site.federation

@@ -3,11 +3,11 @@ import Federation
 import Testing
 import TupleSpace
 
-@Suite("What the server that sends must know")
+@Suite("The state that the delivering server needs")
 struct FederationSendingTests {
     private typealias Site = FederatedMicroblog
 
-    @Test("posts go to earlier followers, mentioned people and the author of the answered post")
+    @Test("posts go to earlier followers, mentioned people and the author of the parent post")
     func recipients() async throws {
         try await Site.use { site in
             let (federation, first) = (site.federation, try await site.post("hello"))
@@ -47,7 +47,7 @@ struct FederationSendingTests {
         }
     }
 
-    @Test("the courier hears of each act once its recipients are known")
+    @Test("the scheduler learns of each activity once its recipients are known")
     func news() async throws {
         try await Site.use { site in
             await site.receive(.follow("bob"))
@@ -75,7 +75,7 @@ struct FederationSendingTests {
         }
     }
 
-    @Test("acts about posts that do not exist delay no others")
+    @Test("activities about posts that do not exist delay no others")
     func nonsense() async throws {
         try await Site.use { site in
             let news = try await site.outbox.outgoing().news
@@ -129,7 +129,7 @@ struct FederationSendingTests {
         }
     }
 
-    @Test("only silent servers are noted when they send something")
+    @Test("only unreachable instances are noted when they send something")
     func heard() async throws {
         try await Site.use { site in
             let server = site.blog.database.server
@@ -147,7 +147,7 @@ struct FederationSendingTests {
         }
     }
 
-    @Test("a blocked server is forgotten, with its subdomains")
+    @Test("a blocked instance is forgotten, with its subdomains")
     func rules() async throws {
         try await Site.use { site in
             let (federation, post) = (site.federation, try site.known(try await site.post("hello")))

@@ -104,7 +104,7 @@ struct FederationTurningOnTests {
         }
     }
 
-    @Test("followers are told when it is turned off")
+    @Test("followers are rejected when it is turned off")
     func off() async throws {
         try await FederatedMicroblog.use { site in
             await site.receive(.follow("bob"), id: "https://b.example/f/1")

@@ -186,7 +186,7 @@ struct ArchiveTests {
         }
     }
 
-    @Test("of a picture that cannot be read a post says what it shows, or the result does if there is no room")
+    @Test("of a picture that cannot be read a post says what it shows, or the result does if the post is full")
     func unreadablePictures() async throws {
         let script = """
             def post(id, content, *names): return {'type': 'Create', 'object': {'id': str(id), 'content': content,
@@ -290,7 +290,7 @@ struct ArchiveTests {
         }
     }
 
-    @Test("posts for later have their pictures again, unless a single file is brought")
+    @Test("scheduled posts have their pictures again, unless a single file is brought")
     func later() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))

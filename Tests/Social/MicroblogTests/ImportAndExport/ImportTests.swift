@@ -23,7 +23,7 @@ struct ImportTests {
         return export
     }
 
-    @Test("old posts stand where they belong by their time, and nobody is told of them")
+    @Test("old posts stand where they belong by their time, and nobody is notified of them")
     func oldPosts() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))

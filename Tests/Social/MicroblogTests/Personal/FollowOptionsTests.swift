@@ -92,7 +92,7 @@ struct FollowOptionsTests {
         }
     }
 
-    @Test("nobody is told of a conversation that they mute, wherever in it they did")
+    @Test("nobody is notified of a conversation that they mute, wherever in it they did")
     func conversations() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))

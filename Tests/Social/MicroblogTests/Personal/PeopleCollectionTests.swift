@@ -31,7 +31,7 @@ struct PeopleCollectionTests {
         }
     }
 
-    @Test("are made with all people or not at all, have room for as many as they show, and name everybody once")
+    @Test("are made with all people or not at all, hold as many as they show, and name everybody once")
     func limits() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob) = (test.microblog, try await test.signIn("bob"))

@@ -194,7 +194,7 @@ struct PostFilterTests {
         }
     }
 
-    @Test("keep notifications away, and answers within a conversation")
+    @Test("keep notifications away, and replies within a conversation")
     func otherPlaces() async throws {
         try await TestMicroblog.use { test in
             let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))

@@ -22,7 +22,7 @@ struct UserListTests {
         try await blog.timelines.statuses(selection, StatusPage(), for: "bob").statuses.map(\.id)
     }
 
-    @Test("show what their people write and boost, and answers as their owner wants them")
+    @Test("show what their people write and boost, and replies as their owner wants them")
     func timeline() async throws {
         try await use { blog, bob, list, test in
             let (carol, mallory) = (try await test.signIn("carol"), try await test.signIn("mallory"))
