@@ -255,7 +255,7 @@ package struct AccountFileReader {
                 continue
             }
             guard let name = name(account) else {
-                leftOut.add("Accounts on other servers, whose posts do not appear here", account)
+                leftOut.add("Accounts on other instances, whose posts do not appear here", account)
                 continue
             }
             let options = list.followOptions(row, &leftOut)
@@ -289,7 +289,7 @@ package struct AccountFileReader {
         // The path is `/posts/7` or `/@ann/7`.
         let path = path(ofOwnLink: post)?.split(separator: "/") ?? []
         guard path.count == 2, path[0] == "posts" || path[0].hasPrefix("@") else {
-            return leftOut.add("Bookmarks of posts on other servers", post)
+            return leftOut.add("Bookmarks of posts on other instances", post)
         }
         export.bookmarks.append(.init(id: String(path[1]), user: ""))
     }

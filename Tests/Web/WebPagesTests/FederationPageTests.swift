@@ -71,7 +71,7 @@ struct FederationPageTests {
                 let fields = [("host", host), ("comment", "<spam>"), ("token", try await alice.token())]
                 return try await alice.send("\(path)/\(name)", fields).body
             }
-            #expect(try await send("block", "no server").contains("Enter the name of a server"))
+            #expect(try await send("block", "no server").contains("Enter the name of an instance"))
             #expect(try await send("block", "spam.example").contains("&lt;spam&gt;"))
             #expect(try await send("unblock", "spam.example").contains("There are no such rules"))
             let log = try await alice.get("/admin/log").body
@@ -122,7 +122,7 @@ struct FederationPageTests {
             #expect(changed?.kind == .accept && changed?.refusesReports == true && changed?.comment == "")
             _ = try await send("settings", [("allowed", "yes"), ("published", "yes")])
             #expect(try await client.get("/api/v1/instance/domain_blocks").body.contains(#""domain":"s10.example""#))
-            #expect(try await alice.get("/admin/log").body.contains("alice imported rules for other servers: 71"))
+            #expect(try await alice.get("/admin/log").body.contains("alice imported rules for other instances: 71"))
         }
     }
 

@@ -68,7 +68,7 @@ struct OwnDataTests {
             #expect(names.contains("2 × People who have no account here"), "\(names)")
             #expect(names.contains("(&lt;b&gt;, nobody_here)"), "\(names)")
             let list = try await send("bob@social.example\n", named: "following_accounts.csv", as: alice)
-            #expect(list.status == 422 && list.body.contains("Accounts on other servers"), "\(list.body)")
+            #expect(list.status == 422 && list.body.contains("Accounts on other instances"), "\(list.body)")
             for (file, words) in [
                 ("PK\u{3}", "it is an archive"), ("{}", "neither posts"), ("nonsense", "outbox.json"),
             ] {
@@ -90,7 +90,7 @@ struct OwnDataTests {
                 ("a.json", #"{"topics":[tea]}"#, "nicht lesen: Eintrag 1 in topics: fehlerhaftes JSON in Zeile 1"),
                 (
                     "follows.csv", "b@social.example",
-                    "importieren. Konten auf anderen Servern, deren Beiträge hier nicht"
+                    "importieren. Konten auf anderen Instanzen, deren Beiträge hier nicht"
                 ),
                 ("a.json", #"{"following":["nobody_here"]}"#, "1 × Personen, die hier kein Konto haben"),
             ] {

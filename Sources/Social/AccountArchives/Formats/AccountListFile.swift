@@ -61,7 +61,7 @@ struct AccountListFile {
             // Admins also export the instances that they allow. Blocking those would end all follows with their people.
             guard Self.saysBlocked(fileName: fileName) else {
                 throw .unreadable(
-                    "its name does not say that you block these servers. If you do, rename it to blocked_domains.csv, and choose it again"
+                    "its name does not say that you block these instances. If you do, rename it to blocked_domains.csv, and choose it again"
                 )
             }
             kind = .domains

@@ -67,7 +67,7 @@ extension FederationService {
         }
         guard isAllowed else {
             throw BlogError(
-                .tooMany, "You can search other servers \(Self.searches) times in five minutes. Try again later.")
+                .tooMany, "You can search other instances \(Self.searches) times in five minutes. Try again later.")
         }
         let search = Task { await finder.find(address) }
         switch await search.value(within: Self.timeout) ?? .silence {

@@ -214,7 +214,7 @@ extension Microblog {
             for name in names {
                 guard let account = accounts.account(named: federation.localName(of: name.plain) ?? name.plain) else {
                     if name.isRemote {
-                        leftOut.add("People on other servers who were not found", name.text)
+                        leftOut.add("People on other instances who were not found", name.text)
                     } else {
                         leftOut.add("People who have no account here", name.text)
                     }

@@ -60,7 +60,7 @@ extension Microblog {
             }
         }
         for host in new.blockedHosts where !known.blockedHosts.contains(host) {
-            try await attempt("Servers you block") { try await relationships.block(host: host, true, as: user) }
+            try await attempt("Instances you block") { try await relationships.block(host: host, true, as: user) }
         }
         if known.preferences == Preferences(), new.preferences != Preferences() {
             try await attempt("Preferences") { try await accounts.set(new.preferences, as: user) }

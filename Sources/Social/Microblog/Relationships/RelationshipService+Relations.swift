@@ -71,7 +71,7 @@ extension RelationshipService {
     ) async throws {
         let (person, isOn) = index.read { ($0.federation.account(of: name)?.remote, $0.federation.isOn) }
         guard isOn else {
-            throw BlogError(.notAllowed, "People on other servers cannot be followed while federation is off.")
+            throw BlogError(.notAllowed, "People on other instances cannot be followed while federation is off.")
         }
         guard let person else { throw BlogError.noAccount }
         let fact = Fact.follow(by: user.name, name)

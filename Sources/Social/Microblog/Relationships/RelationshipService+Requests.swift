@@ -77,12 +77,12 @@ extension RelationshipService {
         guard isSet else { return try await database.set(record, false, as: user) }
         let isName = host.contains(".") && host.allSatisfy { $0.isLetter || $0.isNumber || ".-_:".contains($0) }
         guard isName, host.utf8.count <= 255 else {
-            throw BlogError(.invalid, "Enter the name of a server, such as b.example.")
+            throw BlogError(.invalid, "Enter the name of an instance, such as b.example.")
         }
         if index.read({ $0.federation.site?.host }) == host { throw BlogError(.invalid, "This is your own site.") }
         let known = hosts(blockedBy: user.name)
         guard known.count < BlogLimits.blockedHosts || known.contains(host) else {
-            throw BlogError(.tooMany, "You already block \(BlogLimits.blockedHosts) servers, the most you can.")
+            throw BlogError(.tooMany, "You already block \(BlogLimits.blockedHosts) instances, the most you can.")
         }
         try await database.set(record, true, as: user)
         // Nothing passes between these people any more, even if the server crashes before all follows have ended.

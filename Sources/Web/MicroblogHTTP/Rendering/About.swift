@@ -18,13 +18,13 @@ package enum About {
                 "Everybody can see your profile, who you follow, and your public posts. You choose who can read each post. The people who run the servers can read everything."
             ),
             say(
-                "If this place is connected to other servers, posts also go to those of your readers there. The people who run them can read these posts, and may keep them."
+                "If this site is connected to other instances, posts also go to those of your readers there. The people who run them can read these posts, and may keep them."
             ),
             say(
                 "For up to a year, admins can see when you signed in, and with which browser or app. Network addresses are kept only while requests are counted, and in the server’s log when a request was refused."
             ),
             say(
-                "Cookies keep you signed in. Pages load nothing from other servers. If an app asks for push notifications, they are sent encrypted, through the service that the app uses."
+                "Cookies keep you signed in. Pages load nothing from other sites. If an app asks for push notifications, they are sent encrypted, through the service that the app uses."
             ),
             say(
                 "If previews of links are on, this server asks the linked site for one, and the site learns that somebody here posted the link. It does not learn who, or who reads it."

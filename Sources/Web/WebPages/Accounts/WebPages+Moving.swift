@@ -68,7 +68,7 @@ extension WebPages {
             button: say("Move my followers"), hidden: [("to", address), ("confirmed", "yes")])
         page.frame.path = path
         page.points = [
-            say("Your followers will follow the new account instead, if their servers support this."),
+            say("Your followers will follow the new account instead, if their instances support this."),
             say("Your profile here will lead to the new account."),
             say("Your posts and messages stay here. You can still sign in, and download them."),
             say("The people whom you follow do not come along. Download your data, and import it there."),

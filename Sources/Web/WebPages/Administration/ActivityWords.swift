@@ -83,7 +83,7 @@ enum ActivityWords {
         case "off": say("\(who) turned federation off")
         case "block": say("\(who) blocked \(about)")
         case "limit", "allow", "accept": say("\(who) changed the rule for \(about)")
-        case "import": say("\(who) imported rules for other servers: \(about)")
+        case "import": say("\(who) imported rules for other instances: \(about)")
         case "settings": say("\(who) changed the settings of federation")
         default: say("\(who) unblocked \(about)")
         }

@@ -50,7 +50,7 @@ struct FederationView: FramedView {
             switch kind {
             case .block: say("Block: nothing passes in either direction")
             case .limit: say("Limit: only followers see the posts")
-            case .allow: say("Allow: it is on the list of allowed servers")
+            case .allow: say("Allow: it is on the list of allowed instances")
             case .accept: say("Only what is chosen below")
             }
         }
@@ -108,7 +108,7 @@ struct FederationView: FramedView {
         canTurnOn = overview.problems.allSatisfy { $0 == .copy }
         let isCopy = overview.isPaused
         if !isOn || isCopy, canTurnOn {
-            advice = say("Other servers will know this place as \(overview.address). That can never be changed.")
+            advice = say("Other instances will know this site as \(overview.address). That can never be changed.")
         }
         // An admin can say that a copy is now the real site.
         isOn = isOn && !isCopy
@@ -124,7 +124,7 @@ struct FederationView: FramedView {
         }
         refused = overview.refused.prefix(Self.shownRefusals).map { record in
             Refused(
-                host: record.host.isEmpty ? say("Other servers") : String(record.host.prefix(255)),
+                host: record.host.isEmpty ? say("Other instances") : String(record.host.prefix(255)),
                 reason: say(FederationAdmin.sentence(forRefusal: String(record.reason.prefix(100)))),
                 count: say.number(record.count), latest: say.time(record.latest, now: now))
         }

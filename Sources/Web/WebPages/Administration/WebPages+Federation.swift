@@ -29,11 +29,11 @@ extension WebPages {
             // Only the first form has this choice.
             try await microblog.federationAdmin.turnOn(
                 by: user, among: members, isOnlyForAllowed: form["allowed"].map { $0 == "yes" })
-            return say("Federation is on. Other servers can find people here within a minute.")
+            return say("Federation is on. Other instances can find people here within a minute.")
         }
         on("off") { user, _, say in
             try await microblog.federationAdmin.turnOff(by: user)
-            return say("Federation is off. The servers of your followers are being told.")
+            return say("Federation is off. The instances of your followers are being notified.")
         }
         on("settings") { user, form, say in
             try await microblog.federationAdmin.changeSetting(by: .user(user)) { setting in
@@ -45,7 +45,7 @@ extension WebPages {
         }
         on("try") { user, form, say in
             try await microblog.federationAdmin.tryNow(form["host"] ?? "", by: .user(user))
-            return say("The server is being tried again. It stays on this list until it answers.")
+            return say("The instance is being tried again. It stays on this list until it responds.")
         }
         routes.on(.post, "\(path)/block") { context in
             try await answer(context, needs: .admin, showing: federationPage) { user, form in

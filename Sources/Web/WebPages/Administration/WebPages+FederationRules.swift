@@ -65,7 +65,7 @@ extension WebPages {
             say("Block \(host)"), viewer, action: "\(path)/block", button: say("Block"), hidden: sent)
         page.paragraphs = [
             say(
-                "To block a server ends all follows between its people and yours, and deletes what they wrote here. You cannot undo this."
+                "Blocking an instance ends all follows between its people and yours, and deletes what they wrote here. You cannot undo this."
             )
         ]
         page.points = [Self.losses(found, say)]

@@ -25,7 +25,8 @@ extension WebPages {
             let site = microblog.federation.setting.flatMap { SiteAddress($0.address) }
             guard viewer.hasAccounts, let site, RemoteAddress(text, at: site) != nil else { return nil }
             let signIn = "/login?back=\(PercentCoding.encode(Self.address(context)))"
-            return .problem(.init(text: viewer.say("Sign in to find people and posts on other servers."), url: signIn))
+            return .problem(
+                .init(text: viewer.say("Sign in to find people and posts on other instances."), url: signIn))
         }
         do {
             switch try await microblog.federation.find(text, by: user) {

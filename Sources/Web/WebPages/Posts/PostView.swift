@@ -195,7 +195,7 @@ struct PostView: Sendable {
                     url: PagePath.post(parent.post, by: parent.account.name))
         }
         if answers == nil, let url = post.remote?.answers, url.hasPrefix("https://") {
-            answers = Link(name: say("a post on another server"), url: url)
+            answers = Link(name: say("a post on another instance"), url: url)
         }
         if case .boost = status.content { boosters = [Self.link(to: status.account)] }
         replies = post.replies

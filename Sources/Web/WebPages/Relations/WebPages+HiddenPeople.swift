@@ -18,7 +18,7 @@ enum HiddenList: String, CaseIterable, Sendable {
         switch self {
         case .muted: say("Muted people")
         case .blocked: say("Blocked people")
-        case .servers: say("Blocked servers")
+        case .servers: say("Blocked instances")
         case .conversations: say("Muted conversations")
         }
     }

@@ -29,7 +29,7 @@ package struct Blocklist: Sendable {
             for line in text.split(separator: "\n") { add(line: line, usual: kind) }
         }
         combine()
-        if rows.isEmpty, leftOut.isEmpty { throw BlogError(.invalid, "There are no servers in this file.") }
+        if rows.isEmpty, leftOut.isEmpty { throw BlogError(.invalid, "There are no instances in this file.") }
     }
 
     // MARK: - Columns
@@ -115,7 +115,7 @@ package struct Blocklist: Sendable {
 
     private mutating func add(_ entry: JSON, usual kind: HostRule.Kind) {
         guard let host = (entry["domain"] ?? entry).string else {
-            return leftOut.add("No name of a server", String(decoding: entry.bytes.prefix(40), as: UTF8.self))
+            return leftOut.add("Not the name of an instance", String(decoding: entry.bytes.prefix(40), as: UTF8.self))
         }
         let comment = ["public_comment", "comment"].lazy.compactMap { entry[$0]?.string }.first { !$0.isEmpty }
         add(host, entry["severity"]?.string, RuleChange(comment: comment), usual: kind)
@@ -140,7 +140,7 @@ package struct Blocklist: Sendable {
             ?? UInt8(ascii: " ")
         // The admin sees the line among the skipped ones.
         guard let row = try? SeparatedText.rows(line, separator: separator) else {
-            return leftOut.add("No name of a server", String(line.prefix(40)))
+            return leftOut.add("Not the name of an instance", String(line.prefix(40)))
         }
         // Spreadsheets also write empty rows.
         guard let fields = row.first?.fields else { return }
@@ -199,8 +199,8 @@ package struct Blocklist: Sendable {
         } catch {
             let example = String(name.prefix(60))
             switch error {
-            case .hidden: leftOut.add("The list hides a part of the server’s name", example)
-            case .missing: leftOut.add("No name of a server", example)
+            case .hidden: leftOut.add("The list hides a part of the instance’s name", example)
+            case .missing: leftOut.add("Not the name of an instance", example)
             }
         }
     }

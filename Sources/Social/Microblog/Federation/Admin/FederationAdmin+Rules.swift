@@ -119,7 +119,7 @@ extension FederationAdmin {
     private func checked(_ text: String) async throws -> String {
         let host: String
         do throws(ServerName.Problem) { host = try ServerName.read(text) } catch {
-            throw BlogError(.invalid, "Enter the name of a server, such as b.example.")
+            throw BlogError(.invalid, "Enter the name of an instance, such as b.example.")
         }
         guard let setting = try await database.federationSetting(.linearizable)?.setting else {
             throw BlogError(.invalid, "Turn federation on first.")

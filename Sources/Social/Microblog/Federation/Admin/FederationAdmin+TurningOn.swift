@@ -192,12 +192,12 @@ extension FederationAdmin {
     package static func sentence(for problem: FederationProblem) -> Phrase {
         switch problem {
         case .builtWithoutTLS: BlogError.builtWithoutTLS.phrase
-        case .noAccounts: Phrase("There are no accounts yet. Other servers can only follow people who have one.")
+        case .noAccounts: Phrase("There are no accounts yet. Other instances can only follow people who have one.")
         case .noAddress: Phrase("No server has a public address. Set “public-address” on all of them first.")
         case .notSecure(let address):
             Phrase("The public address must begin with https:// and have no port. It is \(address).")
         case .otherAddress(let address, let expected):
-            Phrase("A server has the public address \(address), but other servers know this place as \(expected).")
+            Phrase("A server has the public address \(address), but other instances know this site as \(expected).")
         case .outdatedServer: Phrase("A server runs an earlier version. Upgrade all servers first.")
         case .spaceInUse(let space): Phrase("Programs already use the space “\(space)”. Empty it first.")
         case .copy:
