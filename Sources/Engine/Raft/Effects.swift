@@ -15,7 +15,7 @@ public enum Input: Sendable {
     /// The stream of a snapshot to a peer, which a `snapshotsToSend` effect began, has ended. `index` is nil if it failed.
     case snapshotSent(to: NodeID, index: LogIndex?)
     /// A client of another server waits for this committed entry. So the leader announces its commit at once.
-    case awaitedElsewhere(LogIndex)
+    case awaitedByPeer(LogIndex)
     /// The connection to a peer broke, as far as the transport can tell. If that was the leader, it is probably dead.
     case connectionLost(NodeID)
     /// Like `tick`, after this process has been paused. Messages from that time have not been processed yet, so silence of the others means nothing.

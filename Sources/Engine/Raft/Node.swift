@@ -126,7 +126,7 @@ public struct Node: Sendable {
         case .snapshotTaken(let metadata, let keepFrom): snapshotTaken(metadata, keepFrom: keepFrom, into: &effects)
         case .snapshotReceived(let metadata, _): snapshotReceived(metadata, into: &effects)
         case .snapshotSent(let peer, let index): snapshotSent(to: peer, index: index, into: &effects)
-        case .awaitedElsewhere(let index):
+        case .awaitedByPeer(let index):
             guard role == .leader, index <= commit else { return }
             commitAwaited = max(commitAwaited, index)
             lead(into: &effects)
@@ -140,11 +140,11 @@ public struct Node: Sendable {
     }
 
     /// Appends a batch to the log if this node is leader.
-    /// - Parameter isAwaitedElsewhere: whether clients of other servers wait for the batch. Then the leader announces its commit at once.
+    /// - Parameter isAwaitedByPeer: whether clients of other servers wait for the batch. Then the leader announces its commit at once.
     /// - Returns: the index and the term of the entry. It is committed once an entry of exactly this term is committed at this index.
     @discardableResult
     public mutating func propose(
-        _ payload: [UInt8], isAwaitedElsewhere: Bool = true, into effects: inout Effects
+        _ payload: [UInt8], isAwaitedByPeer: Bool = true, into effects: inout Effects
     ) throws(ProposalRefusal) -> (index: LogIndex, term: Term) {
         guard role == .leader else { throw .notLeader(known: leader) }
         if let transferee, !settings.mutations.contains(.proposalsDuringTransfer) {
@@ -154,7 +154,7 @@ public struct Node: Sendable {
             throw .busy
         }
         let entry = Entry(index: log.last.next, term: term, kind: .command, payload: payload)
-        appendAsLeader(entry, isAwaitedElsewhere: isAwaitedElsewhere, into: &effects)
+        appendAsLeader(entry, isAwaitedByPeer: isAwaitedByPeer, into: &effects)
         lead(into: &effects)
         return (entry.index, entry.term)
     }

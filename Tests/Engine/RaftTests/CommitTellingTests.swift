@@ -5,9 +5,9 @@ import Testing
 @Suite("Telling what is committed")
 struct CommitTellingTests {
     /// The leader's disk has the entry at once.
-    private func propose(_ bench: inout Bench, isAwaitedElsewhere: Bool) throws -> LogIndex {
+    private func propose(_ bench: inout Bench, isAwaitedByPeer: Bool) throws -> LogIndex {
         var effects = Effects()
-        let place = try bench.node.propose([1], isAwaitedElsewhere: isAwaitedElsewhere, into: &effects)
+        let place = try bench.node.propose([1], isAwaitedByPeer: isAwaitedByPeer, into: &effects)
         if let write = effects.write { bench.step(.stored(write.sequence)) }
         return place.index
     }
@@ -27,12 +27,12 @@ struct CommitTellingTests {
     @Test("A commit is announced at once if a client of another server waits, and otherwise after a millisecond")
     func timeout() throws {
         var bench = Bench.leader()
-        let awaited = try propose(&bench, isAwaitedElsewhere: true)
+        let awaited = try propose(&bench, isAwaitedByPeer: true)
         bench.hearAnswer(.accepted(match: awaited), from: 2, term: 2)
         #expect(bench.node.commit == awaited)
         #expect(told(bench, awaited) == [2, 3])
 
-        let unawaited = try propose(&bench, isAwaitedElsewhere: false)
+        let unawaited = try propose(&bench, isAwaitedByPeer: false)
         bench.hearAnswer(.accepted(match: unawaited), from: 2, term: 2)
         #expect(bench.node.commit == unawaited)
         #expect(told(bench, unawaited) == [] && bench.node.owesCommit)
@@ -50,7 +50,7 @@ struct CommitTellingTests {
         }
         var toldAt: [Int] = []
         for number in 1...20 {
-            let index = try propose(&bench, isAwaitedElsewhere: false)
+            let index = try propose(&bench, isAwaitedByPeer: false)
             bench.hearAnswer(.accepted(match: index), from: 2, term: 2)
             #expect(bench.node.commit == index)
             tick(&bench, UInt64(number) * 400)

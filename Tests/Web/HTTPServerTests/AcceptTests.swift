@@ -11,7 +11,7 @@ import Testing
 @Suite("Accepting connections", .timeLimit(.minutes(5)))
 struct AcceptTests {
     /// Counts a listener's connections, and the turns of the event loop in which it accepts them.
-    private final class ConcurrencyLimit: ChannelInboundHandler, Sendable {
+    private final class TurnCounter: ChannelInboundHandler, Sendable {
         typealias InboundIn = Never
         let count = Atomic(0)
         let connections = Atomic(0)
@@ -26,7 +26,7 @@ struct AcceptTests {
     private struct Child: ServerChildChannel {
         struct Value: ServerChildChannelValue { let channel: any Channel }
 
-        let turns: ConcurrencyLimit
+        let turns: TurnCounter
         let accepted: AsyncStream<any Channel>.Continuation
 
         func setup(channel: any Channel, logger: Logger) -> EventLoopFuture<Value> {
@@ -41,14 +41,14 @@ struct AcceptTests {
 
     /// Starts a listener at a port where `waiting` connections already wait.
     private func withListener(
-        limit: Int, waiting: Int, _ body: (AsyncStream<any Channel>, ConcurrencyLimit, RawClient) async throws -> Void
+        limit: Int, waiting: Int, _ body: (AsyncStream<any Channel>, TurnCounter, RawClient) async throws -> Void
     ) async throws {
         let socket = try ListeningSocket(host: "127.0.0.1", port: 0)
         let client = RawClient(port: try #require(ListeningSocket.address(of: socket.descriptor)?.port))
         var connections: [RawConnection] = []
         for _ in 0..<waiting { connections.append(try await client.connect()) }
         let (accepted, source) = AsyncStream.makeStream(of: (any Channel).self)
-        let turns = ConcurrencyLimit()
+        let turns = TurnCounter()
         let listener = AcceptedConnections(
             at: socket, OpenConnections(limit: limit), Child(turns: turns, accepted: source),
             logger: Logger(label: "test") { _ in SwiftLogNoOpLogHandler() }, onReady: { _ in })

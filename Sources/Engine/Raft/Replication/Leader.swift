@@ -20,10 +20,10 @@ extension Node {
 
     /// A leader never changes its log except by appending (dissertation 3.3, leader append-only). The disk writes while the network sends
     /// (dissertation 10.2.1).
-    mutating func appendAsLeader(_ entry: Entry, isAwaitedElsewhere: Bool = true, into effects: inout Effects) {
+    mutating func appendAsLeader(_ entry: Entry, isAwaitedByPeer: Bool = true, into effects: inout Effects) {
         appendToLog(entry, into: &effects)
         timing.usedAt = now
-        if isAwaitedElsewhere { commitAwaited = entry.index }
+        if isAwaitedByPeer { commitAwaited = entry.index }
         uncommittedBytes += entry.payload.count
         appendedBytes &+= UInt64(entry.payload.count)
     }

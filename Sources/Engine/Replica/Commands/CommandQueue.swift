@@ -32,7 +32,7 @@ struct CommandQueue: Sendable {
     /// The commands for the next entry.
     var batch = BatchWriter()
     /// Whether the batch has commands from clients of other servers.
-    var isAwaitedElsewhere = false
+    var isAwaitedByPeer = false
     var pace = BatchPace()
     var accepted = AcceptedCommands()
     /// A batch that consensus would not take yet because too much is uncommitted.
@@ -89,5 +89,5 @@ struct ApplyQueue: Sendable {
     /// The offset at which the unapplied part of the first entry begins. Above 0 only between two calls of `applyCommitted`.
     var placeInEntry = 0
     /// The last entry that answered clients of other servers, if the leader has not announced its commit yet.
-    var awaitedElsewhere: LogIndex?
+    var awaitedByPeer: LogIndex?
 }

@@ -80,9 +80,9 @@ extension Replica {
     /// Tells the other servers at once that an entry is committed if it has answered their clients, for example with a tuple for a waiting take. Only
     /// the result shows this. Each announcement costs every server two messages, so most entries are announced together with the next one.
     private mutating func announceCommit() {
-        guard let index = applying.awaitedElsewhere else { return }
-        applying.awaitedElsewhere = nil
-        step(.awaitedElsewhere(index))
+        guard let index = applying.awaitedByPeer else { return }
+        applying.awaitedByPeer = nil
+        step(.awaitedByPeer(index))
     }
 
     /// Answers the clients of this server whose commands were just applied.
@@ -94,7 +94,7 @@ extension Replica {
             }
         }
         guard commands.pending.count > 0 else {
-            if isLeader, !outcomes.isEmpty { applying.awaitedElsewhere = index }
+            if isLeader, !outcomes.isEmpty { applying.awaitedByPeer = index }
             return
         }
         // Reading `isLeader` within the closure would copy the replica.
@@ -104,7 +104,7 @@ extension Replica {
             for outcome in outcomes {
                 let key = CommandKey(session: outcome.session, sequence: outcome.sequence)
                 guard let pending = commands.pending.remove(key) else {
-                    if leads { applying.awaitedElsewhere = index }
+                    if leads { applying.awaitedByPeer = index }
                     continue
                 }
                 if pending.command.count < LongCommands.length {

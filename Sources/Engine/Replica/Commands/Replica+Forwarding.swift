@@ -120,7 +120,7 @@ extension Replica {
                 refused.append(key)
             }
         }
-        commands.isAwaitedElsewhere = leads
+        commands.isAwaitedByPeer = leads
         if !refused.isEmpty { effects.send(.refused(refused), to: sender) }
     }
 

@@ -44,9 +44,9 @@ extension Replica {
         commands.postponed = nil
         do {
             let place = try raft.propose(
-                payload, isAwaitedElsewhere: commands.isAwaitedElsewhere, into: &raftEffects)
+                payload, isAwaitedByPeer: commands.isAwaitedByPeer, into: &raftEffects)
             // A postponed entry is older than the batch, which may still have commands of other servers.
-            if commands.batch.isEmpty { commands.isAwaitedElsewhere = false }
+            if commands.batch.isEmpty { commands.isAwaitedByPeer = false }
             commands.proposed.append((place.index, now))
             commands.accepted.proposed(at: place.index)
             commands.dispatch(as: place.index.rawValue, at: now)

@@ -71,7 +71,7 @@ extension Replica {
                 let queued = commands[kind].popFirst()
             {
                 if queued.sender != id {
-                    commands.isAwaitedElsewhere = true
+                    commands.isAwaitedByPeer = true
                     queued.command.withUnsafeBytes { gather($0, queued.key) }
                 } else if commands.pending.leaveQueue(queued.key) {
                     commands.pending.sent(queued.key, at: now)

@@ -119,7 +119,7 @@ struct FederationIndex: Sendable {
     }
 
     /// Whether a rule may block actors who are still stored.
-    var canReadBlockedUsers: Bool { blocks != settledBlocks }
+    var mayHaveBlockedActors: Bool { blocks != settledBlocks }
 
     /// Notes that a search found nobody.
     /// - Parameter blocks: the number of `blocks` when the search began.

@@ -178,7 +178,7 @@ struct FederationSendingTests {
             try await federation.remember(Site.person("cy", at: "c.example"))
             try await site.federationAdmin.set(HostRule(.block, "c.example"), byOperator: "olga")
             try await eventually("cy is forgotten") { federation.person("cy@c.example") == nil }
-            try await eventually("nobody is left") { !site.blog.index.read(\.federation.canReadBlockedUsers) }
+            try await eventually("nobody is left") { !site.blog.index.read(\.federation.mayHaveBlockedActors) }
             try await site.federationAdmin.removeRule(for: "c.example", byOperator: "olga")
             try await site.federationAdmin.removeRule(for: "b.example", by: site.alice)
             try await eventually("the rule is gone") { !federation.isBlocked(host: "b.example") }

@@ -130,7 +130,7 @@ struct FederationMaintenance: BlogService {
     // MARK: - People
 
     private func forgetBlockedPeople() async throws {
-        guard index.read(\.federation.canReadBlockedUsers) else { return }
+        guard index.read(\.federation.mayHaveBlockedActors) else { return }
         let (blocks, find) = index.read { ($0.federation.blocks, $0.federation.blockedPeople) }
         let people = find(100)
         if people.isEmpty { index.change { $0.federation.noteNobodyBlocked(at: blocks) } }
