@@ -117,14 +117,13 @@ package struct OutboxService: BlogService {
             HeardRecord.template, from: FederationSpaces.hosts, timeout: .none, consistency: .local)
         if heard.tuple != nil { return true }
         // Users can write anything here. The scheduler never settles a tuple that is not an outbox entry.
-        var page = Page(limit: 100, after: settled.map { TupleID($0.entry) })
-        while true {
-            let (tuples, next, _) = try await server.readAll(
-                OutboxEntry.template, from: FederationSpaces.out, page: page, consistency: .local)
+        var pages = PageReader(
+            OutboxEntry.template, from: FederationSpaces.out, of: server,
+            first: Page(limit: 100, after: settled.map { TupleID($0.entry) }), consistency: .local)
+        while let tuples = try await pages.next() {
             if tuples.contains(where: { OutboxEntry($0) != nil }) { return true }
-            guard let next else { return false }
-            page = page.behind(next)
         }
+        return false
     }
 
     /// The longest time for which a server waits without looking. The clock of the cluster may be corrected meanwhile.
