@@ -476,7 +476,7 @@ let otherTests: [Target] = [
         [
             "TestPlan", "TestReceiver", "starling", "Certificates", "InputFiles", "ClusterStatus", "Cluster",
             "TupleJSON", "Blobs", "Microblog", "WriteAheadLog",
-            "HTTPServer", "Gateways", "Raft", "TupleSpace", logging,
+            "HTTPServer", "Gateways", "Raft", "TupleSpace", "WebBasics", logging,
             argumentParser,
         ],
         exclude: [

@@ -1,5 +1,6 @@
 import Glibc
 import NIOCore
+import WebBasics
 import ZeroMQ
 
 /// The `HOST:PORT` that a server listens at.

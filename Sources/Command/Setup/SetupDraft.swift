@@ -2,6 +2,7 @@ import Cluster
 import ClusterStatus
 import Foundation
 import HTTPServer
+import WebBasics
 import ZeroMQ
 
 /// The plan before `setup` asks any questions. It comes from flags, from the invitation, and from what is on this machine.

@@ -1,6 +1,7 @@
 import Cluster
 import Glibc
 import HTTPServer
+import WebBasics
 import ZeroMQ
 
 /// Asks the person at the terminal for all values that the flags do not give. Return accepts the value in brackets.

@@ -2,6 +2,7 @@ import ArgumentParser
 import Foundation
 import HTTPServer
 import Testing
+import WebBasics
 import ZeroMQ
 
 @testable import starling

@@ -1,4 +1,4 @@
-import ZeroMQ
+import WebBasics
 
 /// Asks name servers with the program `dig`.
 enum Dig {

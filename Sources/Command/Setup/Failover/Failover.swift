@@ -1,7 +1,7 @@
 import Foundation
 import Glibc
 import InputFiles
-import ZeroMQ
+import WebBasics
 
 /// The way in which the site's name follows the living machines. See docs/administration/failover.md.
 enum Failover: Equatable {

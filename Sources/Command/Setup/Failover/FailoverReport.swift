@@ -1,4 +1,5 @@
 import HTTPServer
+import WebBasics
 import ZeroMQ
 
 /// Says which DNS records and firewall rules a failover needs, and checks them from this machine.

@@ -5,6 +5,7 @@ import Glibc
 import HTTPServer
 import Raft
 import StarlingClient
+import WebBasics
 import ZeroMQ
 
 /// The part of `starling setup` that turns a failover on, changes it, or turns it off.

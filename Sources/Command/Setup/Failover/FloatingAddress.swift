@@ -1,4 +1,4 @@
-import ZeroMQ
+import WebBasics
 
 /// An address that one machine at a time has, and the file with which keepalived passes it on by VRRP (RFC 5798).
 struct FloatingAddress {

@@ -1,5 +1,5 @@
 import Glibc
-import ZeroMQ
+import WebBasics
 
 /// An address of this machine, and the network in which it reaches other machines without a router.
 struct LocalNetwork: Equatable, CustomStringConvertible {

@@ -2,6 +2,7 @@ import Cluster
 import ClusterStatus
 import Foundation
 import HTTPServer
+import WebBasics
 import ZeroMQ
 
 /// The members of the cluster as name servers of the public name, and the files with which gdnsd serves that name.

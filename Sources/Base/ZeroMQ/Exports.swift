@@ -1,3 +1,0 @@
-// Endpoints are made of IP addresses, so code that imports this module gets the type, too.
-
-@_exported import struct WebBasics.IPAddress
