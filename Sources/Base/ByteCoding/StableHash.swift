@@ -1,5 +1,5 @@
-/// A 64-bit hash that is the same in every process and version, for digests that replicas compare and that files keep. It is not for dictionaries
-/// (their hashes are seeded), and does not protect against forgery.
+/// A 64-bit hash that is the same in every process and version, for digests that replicas compare and that files keep. A hash table must give it a
+/// secret seed. It does not protect against forgery.
 public struct StableHash: Sendable, Equatable {
     public var value: UInt64
 

@@ -9,8 +9,8 @@ struct CommandQueue: Sendable {
     /// Failures for commands that only deliver the acknowledgements of a refused command. The client gets the failure as the answer.
     var refusals: [CommandKey: Failure] = [:]
 
-    /// The lanes for short and for long commands.
-    private var lanes: [CommandLane]
+    private var shortLane: CommandLane
+    private var longLane: CommandLane
 
     // MARK: Followers
 
@@ -44,29 +44,32 @@ struct CommandQueue: Sendable {
 
     init(_ settings: ReplicaSettings, seed: UInt64) {
         let timeout = settings.answerTimeoutMilliseconds * 1_000_000
-        lanes = [
-            CommandLane(longestWait: timeout / 8 * 3, maximumBytes: settings.maximumBatchBytes),
-            CommandLane(longestWait: timeout / 2 * 5, maximumBytes: settings.maximumLongBytes),
-        ]
+        shortLane = CommandLane(longestWait: timeout / 8 * 3, maximumBytes: settings.maximumBatchBytes)
+        longLane = CommandLane(longestWait: timeout / 2 * 5, maximumBytes: settings.maximumLongBytes)
         var random = SplitMix(seed: seed &+ 1)
         probeSession = SessionID(random.next() | 1)
     }
 
     subscript(kind: CommandLane.Kind) -> CommandLane {
-        _read { yield lanes[kind.rawValue] }
-        _modify { yield &lanes[kind.rawValue] }
+        _read {
+            if kind == .short { yield shortLane } else { yield longLane }
+        }
+        _modify {
+            if kind == .short { yield &shortLane } else { yield &longLane }
+        }
     }
 
-    var queuedBytes: Int { self[.short].queuedBytes + self[.long].queuedBytes }
+    var queuedBytes: Int { shortLane.queuedBytes + longLane.queuedBytes }
 
     /// Makes flights of the commands that both windows have collected.
     mutating func dispatch(as number: UInt64, at now: MonotonicTime) {
-        for i in lanes.indices { lanes[i].window.dispatch(as: number, at: now) }
+        shortLane.window.dispatch(as: number, at: now)
+        longLane.window.dispatch(as: number, at: now)
     }
 
     /// Drops everything that was collected for the former leader. Every server sends its own unanswered commands to the next one.
     mutating func changeLeader(at now: MonotonicTime) {
-        if let forwardsTo { unconfirmed[forwardsTo] = lanes.map(\.window.bytes) }
+        if let forwardsTo { unconfirmed[forwardsTo] = [shortLane.window.bytes, longLane.window.bytes] }
         forwardsTo = nil
         batch = BatchWriter()
         accepted = AcceptedCommands()

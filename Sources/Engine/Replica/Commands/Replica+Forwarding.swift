@@ -176,13 +176,3 @@ extension Failure {
         )
     }
 }
-
-extension CommandKey {
-    /// Reads the key from the first 16 bytes of a command.
-    init?(ofCommand command: UnsafeRawBufferPointer) {
-        guard command.count > 16 else { return nil }
-        let session = command.loadUnaligned(as: UInt64.self)
-        let sequence = command.loadUnaligned(fromByteOffset: 8, as: UInt64.self)
-        self.init(session: SessionID(UInt64(littleEndian: session)), sequence: UInt64(littleEndian: sequence))
-    }
-}

@@ -178,17 +178,6 @@ public enum PeerMessage: Sendable, Equatable {
     }
 }
 
-/// Identifies a command permanently in the whole cluster.
-public struct CommandKey: Hashable, Sendable {
-    public var session: SessionID
-    public var sequence: UInt64
-
-    public init(session: SessionID, sequence: UInt64) {
-        self.session = session
-        self.sequence = sequence
-    }
-}
-
 /// A piece of a snapshot file for a server that is too far behind the log.
 public struct SnapshotChunk: Sendable, Equatable {
     public var index: LogIndex
