@@ -57,11 +57,11 @@ def target():
 
 def extract(modules, folder):
     """Lets the compiler write what a module declares. It wants to find the modules of C, too."""
-    maps = [*modules.parent.glob("C*.build/module.modulemap"), *ROOT.glob("Sources/C*/module.modulemap")]
+    maps = [*modules.parent.glob("C*.build/module.modulemap"), *ROOT.glob("Sources/Base/C*/module.modulemap")]
     known = {file.parent.stem for file in maps}
     with tempfile.TemporaryDirectory() as made:
         # Modules that were copied out of their build folder lack the maps that the package manager wrote beside them.
-        for headers in ROOT.glob("Sources/C*/include"):
+        for headers in ROOT.glob("Sources/Base/C*/include"):
             if headers.parent.name not in known:
                 file = Path(made, headers.parent.name, "module.modulemap")
                 file.parent.mkdir()
