@@ -6,7 +6,7 @@ import time
 from . import recorded
 from .cluster import Failed, Program
 
-SOURCE = recorded.HERE.parent / "WrongClock/wrong_clock.c"
+SOURCE = recorded.HERE.parent / "Support/WrongClock/wrong_clock.c"
 
 
 class Clock:
