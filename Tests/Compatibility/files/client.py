@@ -246,6 +246,8 @@ async def asynchronous_questions(client):
     say("async: ask", json.loads(await queue.ask("tea?")))
     queue.stop()
     say("async: stop", await working)
+    # In the package of 0.1c, a take of the stopped worker may still be waiting, and would delay the first job.
+    queue = client.queue("python async by hand")
     ids = await queue.add_all(["tea", "milk"])
     say("async: finish", [await queue.finish(await queue.take(timeout=5), "done"), await queue.result(ids[0])])
     say("async: fail", [await queue.fail(await queue.take(timeout=5), "no milk", 1), len(await queue.failed())])
