@@ -68,6 +68,9 @@ package struct SharedCertificate: Equatable, Sendable {
         members.allSatisfy { member in copies.contains { $0.reader == member } }
     }
 
+    /// Whether one of these members has a copy.
+    package func isFor(anyOf members: [[UInt8]]) -> Bool { copies.contains { members.contains($0.reader) } }
+
     /// Opens this server's copy.
     /// - Returns: nil if there is none, or if it comes from no member.
     package func open(with keys: Keys, members: [[UInt8]]) -> String? {
