@@ -92,11 +92,11 @@ final class ChildProcess: Sendable {
     /// Asks the process to end, and kills it if it has not ended within the given time.
     func stop(within time: Duration = .seconds(10)) async -> ChildExit {
         send(SIGTERM)
-        let impatience = Task {
+        let timer = Task {
             try await Task.sleep(for: time)
             send(SIGKILL)
         }
-        defer { impatience.cancel() }
+        defer { timer.cancel() }
         return await exit()
     }
 }

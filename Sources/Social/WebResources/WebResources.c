@@ -266,8 +266,8 @@ static const unsigned char elsewhere_js[] = {
 static const unsigned char names_js[] = {
 #embed "Assets/Script/names.js"
 };
-static const unsigned char patience_js[] = {
-#embed "Assets/Script/patience.js"
+static const unsigned char retries_js[] = {
+#embed "Assets/Script/retries.js"
 };
 static const unsigned char previews_js[] = {
 #embed "Assets/Script/previews.js"
@@ -415,7 +415,7 @@ static const struct web_resource resources[] = {
     {"compose.js", compose_js, sizeof compose_js},
     {"elsewhere.js", elsewhere_js, sizeof elsewhere_js},
     {"names.js", names_js, sizeof names_js},
-    {"patience.js", patience_js, sizeof patience_js},
+    {"retries.js", retries_js, sizeof retries_js},
     {"previews.js", previews_js, sizeof previews_js},
     {"send.js", send_js, sizeof send_js},
     {"marks.js", marks_js, sizeof marks_js},

@@ -124,11 +124,11 @@ final class Shell {
     /// Checks whether a server answers and knows a leader, until the task is cancelled.
     private static func lookOut(_ client: StarlingClient, _ happened: AsyncStream<Happening>.Continuation) async {
         while (try? await Task.sleep(for: lookEvery)) != nil {
-            let impatience = Task {
+            let timer = Task {
                 if (try? await Task.sleep(for: lookEvery)) != nil { happened.yield(.cluster(isPresent: false)) }
             }
             let status = try? await client.clusterStatus()
-            impatience.cancel()
+            timer.cancel()
             happened.yield(.cluster(isPresent: status?.leader != nil))
         }
     }

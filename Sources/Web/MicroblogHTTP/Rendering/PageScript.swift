@@ -4,14 +4,14 @@ import HTTPServer
 package enum PageScript {
     /// The modules in their order. Each comes after those that it imports.
     package static let modules = [
-        "texts", "times", "menus", "patience", "lost", "renew", "live", "pictures", "drafts", "compose", "elsewhere",
+        "texts", "times", "menus", "retries", "lost", "renew", "live", "pictures", "drafts", "compose", "elsewhere",
         "names",
         "send", "marks", "gallery", "keys", "cluster", "copy", "once", "previews",
     ]
 
     static let bytes = file(of: modules)
     /// The service worker's script.
-    static let worker = file(of: ["patience", "worker"])
+    static let worker = file(of: ["retries", "worker"])
 
     private static func file(of modules: [String]) -> [UInt8] {
         Array("\"use strict\";\n(() => {\n\(modules.map(body).joined())})();\n".utf8)

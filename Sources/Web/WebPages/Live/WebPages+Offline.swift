@@ -10,7 +10,7 @@ extension WebPages {
     func addOffline(to routes: inout Routes) {
         // A service worker controls only pages beside and below its own address, so this is at the top.
         routes.on(.get, "/worker.js") { try Asset.worker.response(to: $0) }
-        // The script asks this about a request that takes long: see patience.js.
+        // The script asks this about a request that takes long: see retries.js.
         routes.on(.get, "/arrived", by: .shared) { context in
             guard let id = try context.query(allowing: "id")["id"] else {
                 throw APIError.malformed("'id' is missing: the X-Request-Id of the request")

@@ -1,7 +1,7 @@
 import { make, parse, say } from "./texts.js";
 import { listen } from "./live.js";
 import { look } from "./lost.js";
-import { delay } from "./patience.js";
+import { delay } from "./retries.js";
 import { askPage } from "./renew.js";
 import { tellTimes } from "./times.js";
 

@@ -1,5 +1,5 @@
 import { all, make, say } from "./texts.js";
-import { delay } from "./patience.js";
+import { delay } from "./retries.js";
 import { look, note } from "./lost.js";
 import { goTo, load, renew } from "./renew.js";
 

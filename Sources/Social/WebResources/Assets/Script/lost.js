@@ -1,5 +1,5 @@
 import { all } from "./texts.js";
-import { delay, pause, probe } from "./patience.js";
+import { delay, pause, probe } from "./retries.js";
 
 const lost = document.getElementById("lost");
 // The page that a browser shows when no server responds.

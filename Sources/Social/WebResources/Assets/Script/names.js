@@ -1,5 +1,5 @@
 import { all, make, say } from "./texts.js";
-import { pause } from "./patience.js";
+import { pause } from "./retries.js";
 
 // Suggests names of people and topics below the text while the user types one.
 const begun = /(?:^|[^\p{L}\p{N}_/&@#])([@#][\p{L}\p{N}_]+)$/u;

@@ -1,5 +1,5 @@
 import { all, parse } from "./texts.js";
-import { ask } from "./patience.js";
+import { ask } from "./retries.js";
 import { tellTimes } from "./times.js";
 
 // A page that has been open for days may be older than its server's release. Then new content does not fit into it.

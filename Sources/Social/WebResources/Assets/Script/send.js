@@ -3,7 +3,7 @@ import { forget, gist, isPicture, keep } from "./drafts.js";
 import { fill, prepare, write } from "./compose.js";
 import { follow } from "./live.js";
 import { look } from "./lost.js";
-import { ask, delay, pause } from "./patience.js";
+import { ask, delay, pause } from "./retries.js";
 import { goTo, load, renew } from "./renew.js";
 
 // Shows the status of sending in the form.
@@ -35,7 +35,7 @@ const deliver = async (form) => {
     const written = form.elements.message.value;
     const hasPictures = all("input[type=file]", form).some((input) => input.files.length > 0);
     // A retry gets a longer timeout, because the line may only be slow. Pictures may take very long, so they get none.
-    const patience = hasPictures ? 0 : failures ? 60000 : 15000;
+    const timeout = hasPictures ? 0 : failures ? 60000 : 15000;
     let reply = null;
     let reason = "";
     try {
@@ -45,7 +45,7 @@ const deliver = async (form) => {
         body: form.enctype === "multipart/form-data" ? data : new URLSearchParams(data),
         // A redirect would not tell the script at which part of the page the post is.
         headers: { Accept: "text/html", Prefer: "return=minimal" },
-      }, patience);
+      }, timeout);
       const page = parse(await reply.text());
       if (![502, 503, 504].includes(reply.status)) return { reply, page, written };
       reason = page.querySelector(".problems strong, .error h1")?.textContent;

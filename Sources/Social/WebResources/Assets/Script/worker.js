@@ -1,4 +1,4 @@
-import { ask } from "./patience.js";
+import { ask } from "./retries.js";
 
 // The service worker gets clicks past a dead machine. If no server responds under this name, it shows a page of ours,
 // which leads to the others.

@@ -30,12 +30,12 @@ export const probe = async (address) => {
 // Like `fetch`, for idempotent requests. It repeats a slow request once, and only if a server says that the request has
 // not arrived. So a slow page or a busy server gets no second request. The last parameter is an optional timeout in
 // milliseconds.
-export const ask = async (address, options, patience) => {
+export const ask = async (address, options, timeout) => {
   const id = Math.random().toString(36).slice(2);
   const headers = new Headers(options.headers);
   headers.set("X-Request-Id", id);
   const stops = [new AbortController(), new AbortController()];
-  if (patience) setTimeout(() => stops.forEach((stop) => stop.abort()), patience);
+  if (timeout) setTimeout(() => stops.forEach((stop) => stop.abort()), timeout);
   const send = async (turn, cache) => {
     const reply = await fetch(address, { ...options, headers, cache, signal: stops[turn].signal });
     stops[1 - turn].abort();
