@@ -407,7 +407,7 @@ let webTests = folder(
         tests(
             "FederationHTTPTests",
             [
-                "TestGateway", "TestReceiver", "FederationHTTP", "HTTPServer", "Gateways", "Microblog", "Federation",
+                "TestGateway", "TestPlan", "TestReceiver", "FederationHTTP", "HTTPServer", "Gateways", "Microblog", "Federation",
                 "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "Timeouts",
             ]),
         tests(

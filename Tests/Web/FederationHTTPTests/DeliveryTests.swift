@@ -4,6 +4,7 @@ import Federation
 import HTTPServer
 import Microblog
 import Synchronization
+import TestPlan
 import TestReceiver
 import Testing
 import TupleJSON
@@ -226,7 +227,8 @@ struct DeliveryTests {
     }
 
     @Test(
-        "bring posts to 500 instances within seconds, though 1,000 others are unreachable and need no memory for them")
+        "bring posts to 500 instances within seconds, though 1,000 others are unreachable and need no memory for them",
+        .thorough)
     func manyServers() async throws {
         OpenFiles.allowMany()
         let hosts = (1...500).map { "h\($0).example" }

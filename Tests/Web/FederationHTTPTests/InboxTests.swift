@@ -4,6 +4,7 @@ import Federation
 import Gateways
 import HTTPServer
 import Synchronization
+import TestPlan
 import TestReceiver
 import Testing
 import TupleJSON
@@ -138,7 +139,7 @@ struct InboxTests {
         }
     }
 
-    @Test("let in a thousand people of three instances who come at once, and each of them gets an Accept")
+    @Test("let in a thousand people of three instances who come at once, and each of them gets an Accept", .thorough)
     func manyFollowers() async throws {
         // Other instances are not on the same machine.
         let peer = try await TestPeer.start(after: .milliseconds(20))

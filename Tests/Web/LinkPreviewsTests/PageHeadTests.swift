@@ -65,7 +65,7 @@ struct PageHeadTests {
         }
     }
 
-    @Test("any bytes are read in a short time", arguments: 0..<20)
+    @Test("any bytes are read in a short time", arguments: 0..<21)
     func randomBytes(seed: Int) throws {
         var chance = SplitMix(seed: UInt64(seed))
         let parts: [[UInt8]] = [
@@ -80,7 +80,8 @@ struct PageHeadTests {
                 ? [UInt8(truncatingIfNeeded: chance.next())] : parts.randomElement(using: &chance) ?? []
         }
         _ = try card(page)
-        // Each of these could make a reader go over the rest again and again.
-        for part in parts { _ = try card(Array(repeatElement(part, count: 200_000 / part.count).joined())) }
+        // Each part could make a reader go over the rest again and again.
+        let part = parts[seed % parts.count]
+        _ = try card(Array(repeatElement(part, count: 200_000 / part.count).joined()))
     }
 }
