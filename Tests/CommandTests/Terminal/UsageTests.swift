@@ -44,7 +44,7 @@ import Testing
                 ["serve", "--transport", "pigeon", "--data", "d", "--name", "a", "--plan", "p"],
                 "the transport must be zeromq or http, not \"pigeon\""
             ),
-            (["bench", "write", "--sessions", "0"], "--sessions is 1 to"),
+            (["bench", "write", "--sessions", "0"], "--sessions must be 1 to"),
             (["bench", "jump"], "jump"),
             (["bench", "take", "--seconds", "1"], "--requests"),
             (["simulate"], "--seed NUMBER or --seeds COUNT"),
