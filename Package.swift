@@ -407,7 +407,8 @@ let webTests = folder(
         tests(
             "FederationHTTPTests",
             [
-                "TestGateway", "TestPlan", "TestReceiver", "FederationHTTP", "HTTPServer", "Gateways", "Microblog", "Federation",
+                "TestGateway", "TestPlan", "TestReceiver", "FederationHTTP", "HTTPServer", "Gateways", "Microblog",
+                "Federation",
                 "TupleSpace", "TupleJSON", "OutgoingHTTP", "ByteCoding", "Timeouts",
             ]),
         tests(

@@ -66,7 +66,8 @@ private struct Bench: Decodable {
             #expect(wrongID.code == 4 && wrongID.errors.contains("belongs to cluster"), "\(wrongID.errors)")
             let wrongKey = try await cluster.run(
                 ["tuple", "count", "s", "[1]", "--client-file", "other/client.json", "--request-timeout", "60"])
-            #expect(wrongKey.code == 5 && wrongKey.errors.contains("does not have the expected key"), "\(wrongKey.errors)")
+            #expect(
+                wrongKey.code == 5 && wrongKey.errors.contains("does not have the expected key"), "\(wrongKey.errors)")
         }
     }
 
