@@ -223,20 +223,23 @@ class Sessions:
         task.add_done_callback(lambda done: done.cancelled() or done.exception())
         return task
 
+    async def finish_cleanup(self, seconds: float) -> None:
+        """Waits for the background tasks, at most this long."""
+        if self.endings:
+            await asyncio.wait(self.endings, timeout=seconds)
+
     async def close(self, but_busy: bool = False) -> None:
         """Ends all sessions, within a few seconds. With `but_busy`, spares those that have a command in flight."""
         if self.is_closed:
             return
         began = time.monotonic()
         # Interrupted work still needs sessions for its cleanup.
-        if self.endings:
-            await asyncio.wait(self.endings, timeout=CLOSING / 2)
+        await self.finish_cleanup(CLOSING / 2)
         self.is_closed = True
         if self.moves and self.sharing and not but_busy:
             self.sharing.cancel()
         for session in [*self.all]:
             if not (but_busy and session.busy):
                 self.drop(session)
-        if self.endings:
-            await asyncio.wait(self.endings, timeout=began + CLOSING - time.monotonic())
+        await self.finish_cleanup(began + CLOSING - time.monotonic())
         self.heartbeat.close()

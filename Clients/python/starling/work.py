@@ -77,6 +77,8 @@ class Work:
                 slot.cancel()
             await asyncio.wait(slots)
             raise
+        # Wait until cancelled takes have ended, so that none of them delays a later job.
+        await self.taker.sessions.finish_cleanup(CLEANING)
         for slot in slots:
             slot.result()
         if self.error:

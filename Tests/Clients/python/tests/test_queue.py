@@ -7,7 +7,7 @@ from unittest import mock
 
 from starling import NoMatch, held_job, steps
 from starling.errors import StarlingError
-from starling.operations import OpenSession, Transaction
+from starling.operations import Cancel, OpenSession, Transaction
 
 from .memory import FIRST, Memory, connect
 
@@ -242,6 +242,23 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
         await asyncio.sleep(0.01)
         self.queue.stop()
         self.assertEqual(await waiting, 0)
+
+    async def test_a_stopped_worker_does_not_delay_later_jobs(self):
+        waiting = asyncio.create_task(self.queue.work(mock.AsyncMock(), concurrency=3))
+        await asyncio.sleep(0.01)
+        ask = self.memory.ask
+
+        async def ask_with_slow_cancellation(operation, place=None):
+            if isinstance(operation, Cancel):
+                await asyncio.sleep(0.02)
+            return await ask(operation, place)
+
+        self.enterContext(mock.patch.object(self.memory, "ask", ask_with_slow_cancellation))
+        self.queue.stop()
+        await waiting
+        await self.queue.add("first")
+        await asyncio.sleep(0.002)
+        self.assertEqual(self.memory.hidden, [])
 
     async def test_a_worker_that_is_cancelled_returns_its_job(self):
         for turns in range(60):
