@@ -19,7 +19,7 @@ public struct CommandKey: Hashable, Sendable {
         self.init(session: SessionID(UInt64(littleEndian: session)), sequence: UInt64(littleEndian: sequence))
     }
 
-    /// Replaces SipHash in `Set` and `Dictionary`. A leader hashes each key five times, and SipHash took 9 % of its time for a write.
+    /// Replaces SipHash in `Set` and `Dictionary`. SipHash is too slow here, because a leader hashes each key five times.
     ///
     /// Clients choose their keys. Because the salt is secret, they cannot choose many keys that collide.
     public func _rawHashValue(seed: Int) -> Int {

@@ -84,7 +84,6 @@ package struct CertificateRenewal {
         let shared = try await microblog.site.sharedCertificate(for: settings.name)
         let received = shared?.open(with: settings.keys, members: members)
             .flatMap { try? PageCertificate($0, place: "the shared certificate") }
-        // If the server that sealed the copies has been removed, another member that has the certificate seals them again.
         let others = members.filter { $0 != settings.keys.publicKey }
         if let received {
             excludedSince = nil
@@ -94,6 +93,7 @@ package struct CertificateRenewal {
                 return logger.notice("the certificate for \(settings.name) came from another server")
             }
         } else if let shared, shared.isSealed(byOneOf: members) || own == nil && shared.isFor(anyOf: others) {
+            // If the server that sealed the copies has been removed, another member that has the certificate seals them again.
             let since = excludedSince ?? .now
             excludedSince = since
             guard since + Self.timeout < .now else { return }
