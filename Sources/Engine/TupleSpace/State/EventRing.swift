@@ -10,8 +10,6 @@ struct EventRing: Sendable {
         /// full size from the start, so that appending an event never reallocates it.
         fileprivate var memory: [UInt8]
         fileprivate(set) var used = 0
-        /// The spaces of the events.
-        fileprivate var spaces = SpacesWithNews()
 
         fileprivate init(first: Position, last: Position, capacity: Int) {
             self.first = first
@@ -84,7 +82,6 @@ struct EventRing: Sendable {
             return place.offset
         }
         chunks[newest].used = end
-        chunks[newest].spaces.note(space)
         chunks[newest].last = position
         chunks[newest].count += 1
         byteCount += end - start
@@ -96,16 +93,14 @@ struct EventRing: Sendable {
     private static let headBytes = 4 + 12 + 1 + 8 + 2 * 5
 
     /// Calls `visit` with the events after a position, in order, until it returns false.
-    /// - Parameter isWanted: whether the events of a space matter. Chunks without such events are skipped, but other events may be visited, too.
     /// - Returns: false, without any visit, if events after the position were dropped.
-    func forEach(
-        after position: Position, wanting isWanted: (UnsafeRawBufferPointer) -> Bool = { _ in true },
-        _ visit: (EventView) -> Bool
-    ) -> Bool {
+    func forEach(after position: Position, _ visit: (EventView) -> Bool) -> Bool {
         guard position >= firstResumable else { return false }
-        for index in chunkIndex(after: position)..<chunks.count where chunks[index].spaces.mayHave(isWanted) {
+        var index = chunkIndex(after: position)
+        while index < chunks.count {
             let goesOn = chunks[index].bytes.withUnsafeBytes { Self.scan($0, after: position, visit) }
             guard goesOn else { break }
+            index += 1
         }
         return true
     }
@@ -150,7 +145,7 @@ struct EventRing: Sendable {
             var scan = ByteScan(UnsafeRawBufferPointer(rebasing: bytes[..<(start + length)]), at: reader.offset)
             let kind = Event.Kind(rawValue: scan.byte())
             _ = scan.word()
-            chunk.spaces.note(scan.text())
+            _ = scan.text()
             _ = scan.text()
             EncodedTuple.check(&scan)
             guard scan.endedWell, kind != nil else { throw MalformedBytes("event", at: start) }
@@ -180,10 +175,6 @@ public struct SpacesWithNews: Sendable {
         guard !areMore else { return }
         for name in names where name.withUnsafeBytes({ $0.isSame(as: space) }) { return }
         if names.count < Self.limit { names.append([UInt8](space)) } else { areMore = true }
-    }
-
-    fileprivate func mayHave(_ isWanted: (UnsafeRawBufferPointer) -> Bool) -> Bool {
-        areMore || names.contains { $0.withUnsafeBytes(isWanted) }
     }
 
     /// Whether any template in the index may match one of the events.

@@ -109,7 +109,7 @@ private final class ChangeQueue: ChangeFeed {
         guard let filled = state.withLock({ $0.isEnded ? nil : $0.filled }), filled < last else { return }
         var items: [Item] = []
         var changed: [Int32] = []
-        let isPresent = machine.ring.forEach(after: filled, wanting: { spaceNumbers[$0] != nil }) { view in
+        let isPresent = machine.forEachEvent(after: filled) { view in
             guard let space = spaceNumbers[view.space] else { return true }
             items.append(Item(position: view.position, space: space, encoding: [UInt8](view.encoding)))
             if !changed.contains(space) { changed.append(space) }
