@@ -106,9 +106,5 @@ extension Replica {
     }
 
     /// The index of the configuration that removed this server; nil if this server does not have it.
-    public var removedAt: LogIndex? {
-        guard isRemoved else { return nil }
-        let committed = raft.snapshotMetadata(at: raft.commit)
-        return committed.configuration[id] == nil ? committed.configurationIndex : nil
-    }
+    public var removedAt: LogIndex? { raft.removedAt }
 }

@@ -37,6 +37,23 @@ struct MemberChangeTests {
         #expect(cluster.problems == [])
     }
 
+    @Test("A removed server names the entry that removed it, also if it learns of a later change at the same time")
+    func indexOfRemoval() throws {
+        var cluster = TestCluster(5)
+        cluster.elect(1)
+        cluster.crash(5)
+        try cluster.change(1, .remove(5))
+        cluster.run(milliseconds: 100)
+        let removal = cluster[1].log.latestConfiguration.index
+        try cluster.change(1, .remove(4))
+        cluster.run(milliseconds: 100)
+        cluster.restart(5)
+        cluster.run(milliseconds: 500)
+        #expect(cluster[5].commit > removal)
+        #expect(cluster[5].removedAt == removal)
+        #expect(cluster[1].removedAt == nil)
+    }
+
     @Test("All voters are replaced at once, the leader too")
     func replaceAll() throws {
         var cluster = TestCluster(3)

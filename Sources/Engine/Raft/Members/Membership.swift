@@ -55,6 +55,12 @@ extension Node {
     /// Whether a committed configuration has removed this server. Then it may be stopped for good. To join again, it must be initialised again, with
     /// another id. Never true for a server that has not joined yet.
     public var isRemoved: Bool { membership.isRemoved }
+
+    /// The index of the first committed configuration without this server; nil if its log does not have one.
+    public var removedAt: LogIndex? {
+        guard let memberAt = membership.memberAt else { return nil }
+        return log.configurations.first { $0.index > memberAt && $0.index <= commit }?.index
+    }
 }
 
 // MARK: - When the configuration changes
