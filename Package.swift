@@ -40,7 +40,7 @@ func tls(_ name: String, _ package: String) -> Target.Dependency {
 let deque = Target.Dependency.product(name: "DequeModule", package: "swift-collections")
 let heap = Target.Dependency.product(name: "HeapModule", package: "swift-collections")
 let argumentParser = server("ArgumentParser", "swift-argument-parser")
-let logging = server("Logging", "swift-log")
+let logging = Target.Dependency.product(name: "Logging", package: "swift-log")
 let httpTypes = server("HTTPTypes", "swift-http-types")
 let nioCore = server("NIOCore", "swift-nio")
 let nioPosix = server("NIOPosix", "swift-nio")
@@ -98,7 +98,10 @@ let engine = folder(
         module("Queues", ["WebBasics", "TupleSpace"]),
         module(
             "StarlingClient",
-            ["ByteCoding", "InputFiles", "Timeouts", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues"]),
+            [
+                "ByteCoding", "InputFiles", "Timeouts", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues",
+                logging,
+            ]),
         module("ClusterStatus", ["ByteCoding", "ZeroMQ", "Raft", "TupleSpace"]),
         module(
             "PeerTransport",
@@ -222,7 +225,7 @@ let web = folder(
         module(
             "Gateways",
             [
-                "InputFiles", "Certificates", "Raft", "TupleSpace", "TupleJSON", "ClusterStatus", "Microblog",
+                "InputFiles", "Certificates", "Raft", "TupleSpace", "TupleJSON", "Queues", "ClusterStatus", "Microblog",
                 "HTTPServer", "MicroblogHTTP", "TupleAPI", "WebPages", "MastodonAPI", "Blobs", "Pictures",
                 "OutgoingHTTP", "FederationHTTP", "LinkPreviews",
                 "LegacyClients", hummingbird, logging, httpTypes,
@@ -322,7 +325,7 @@ let engineTests = folder(
         tests(
             "StarlingClientTests",
             [
-                "StarlingClient", "Queues", "ClientProtocol", "Raft", "TupleSpace", "ZeroMQ", "ByteCoding",
+                "StarlingClient", "Queues", "ClientProtocol", "Raft", "TupleSpace", "ZeroMQ", "ByteCoding", logging,
                 "TupleStoreConformance",
             ]),
         tests(

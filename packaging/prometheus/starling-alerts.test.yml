@@ -216,3 +216,20 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: starling}
             exp_annotations: {summary: "The last backup is gone, and no new one has been made", description: "The page /admin/backups says why. docs/administration/backup.md"}
+  - interval: 1m
+    input_series:
+      - {series: 'starling_queue_jobs{job="starling", instance="a", queue="mail", state="waiting"}', values: '3x20'}
+      - {series: 'starling_queue_jobs{job="starling", instance="a", queue="mail", state="running"}', values: '1x4 0x15'}
+      - {series: 'starling_queue_paused{job="starling", instance="a", queue="mail"}', values: '0x20'}
+      - {series: 'starling_queue_jobs{job="starling", instance="a", queue="photos", state="waiting"}', values: '3x20'}
+      - {series: 'starling_queue_jobs{job="starling", instance="a", queue="photos", state="running"}', values: '0x20'}
+      - {series: 'starling_queue_paused{job="starling", instance="a", queue="photos"}', values: '1x20'}
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: StarlingQueueWithoutWorker
+        exp_alerts: []
+      - eval_time: 16m
+        alertname: StarlingQueueWithoutWorker
+        exp_alerts:
+          - exp_labels: {severity: warning, job: starling, queue: mail}
+            exp_annotations: {summary: "Jobs wait in the queue mail, and nobody works on them", description: "Start a worker, or pause or clear the queue. docs/programming/queues.md"}

@@ -139,6 +139,16 @@ groups:
         annotations:
           summary: "Browsers refuse {{ $labels.instance }} in {{ $value | humanizeDuration }}, when its certificate expires"
           description: "The page /cluster says what to do. docs/administration/proxies-and-tls.md"
+      - alert: StarlingQueueWithoutWorker
+        expr: >
+          min by (job, queue) (starling_queue_jobs{job=~"starling.*", state="waiting"}) > 0
+          and max by (job, queue) (starling_queue_jobs{job=~"starling.*", state="running"}) == 0
+          and max by (job, queue) (starling_queue_paused{job=~"starling.*"}) == 0
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Jobs wait in the queue {{ $labels.queue }}, and nobody works on them"
+          description: "Start a worker, or pause or clear the queue. docs/programming/queues.md"
       - alert: StarlingVersionsDiffer
         expr: count by (job) (count by (job, version) (starling_server_info{job=~"starling.*"})) > 1
         for: 1d

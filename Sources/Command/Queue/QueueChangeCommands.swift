@@ -62,8 +62,8 @@ struct QueueRetryCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let told = try await connection.withClient(as: .admin) { client in
-            let actions = QueueActions(queue.name, of: client)
+        let told = try await QueueAccess.use(connection) { access in
+            let actions = await access.actions(queue.name)
             guard let id else {
                 let (added, kept) = try await actions.retriedAll()
                 let told = added == 1 ? "1 job waits again" : "\(added) jobs wait again"
@@ -93,14 +93,46 @@ struct QueueDeleteCommand: AsyncParsableCommand {
     var id: UInt64
 
     func run() async throws {
-        let isDeleted = try await connection.withClient(as: .admin) { client in
-            try await QueueActions(queue.name, of: client).delete(TupleID(id))
+        let isDeleted = try await QueueAccess.use(connection) { access in
+            try await access.actions(queue.name).delete(TupleID(id))
         }
         guard isDeleted else {
             throw CLIError(
                 .notFound, "there is no job \(id), or it is running: starling queue show \(queue.name)")
         }
         Terminal.line("the job \(id) is deleted")
+    }
+}
+
+struct QueueClearCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "clear", abstract: "Delete all waiting, delayed and failed jobs, and free their unique keys.",
+        discussion: "  starling queue clear photos --yes\n\nRunning jobs, results and schedules stay.")
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var queue: QueueName
+    @Flag(help: "Delete the jobs. Without it, the command only counts them.")
+    var yes = false
+
+    func run() async throws {
+        let deleted = try await QueueAccess.use(connection) { access in
+            let actions = await access.actions(queue.name)
+            let counts = try await actions.overview()
+            guard yes else {
+                throw CLIError(
+                    .failed,
+                    "\(queue.name) has \(counts.waiting) waiting, \(counts.later) delayed and \(counts.failed) failed jobs: "
+                        + "add --yes to delete them")
+            }
+            let total = counts.waiting + UInt64(counts.later) + counts.failed
+            var shownAt = ContinuousClock.now
+            return try await actions.clear { count in
+                guard shownAt.duration(to: .now) >= .seconds(2) else { return }
+                shownAt = .now
+                Terminal.complain("deleted \(count) of \(total)")
+            }
+        }
+        Terminal.line("deleted \(Figures.count(deleted, "job"))")
     }
 }
 
@@ -113,7 +145,7 @@ struct QueuePauseCommand: AsyncParsableCommand {
     @OptionGroup var queue: QueueName
 
     func run() async throws {
-        try await connection.withClient(as: .admin) { try await QueueActions(queue.name, of: $0).pause() }
+        try await QueueAccess.use(connection) { try await $0.actions(queue.name).pause() }
         Terminal.line("\(queue.name) is paused, until: starling queue resume \(queue.name)")
     }
 }
@@ -127,7 +159,7 @@ struct QueueResumeCommand: AsyncParsableCommand {
     @OptionGroup var queue: QueueName
 
     func run() async throws {
-        try await connection.withClient(as: .admin) { try await QueueActions(queue.name, of: $0).resume() }
+        try await QueueAccess.use(connection) { try await $0.actions(queue.name).resume() }
         Terminal.line("\(queue.name) goes on")
     }
 }

@@ -19,10 +19,10 @@ struct QueueListCommand: AsyncParsableCommand {
     var json = false
 
     func run() async throws {
-        let queues = try await connection.withClient(as: .admin) { client in
+        let queues = try await QueueAccess.use(connection) { access in
             var queues: [QueueOverview] = []
-            for name in try await QueueActions.names(in: client) {
-                queues.append(try await QueueActions(name, of: client).overview())
+            for name in try await QueueActions.names(in: access.admin) {
+                queues.append(try await access.actions(name).overview())
             }
             return queues
         }

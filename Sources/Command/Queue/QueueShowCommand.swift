@@ -2,6 +2,7 @@ import ArgumentParser
 import Queues
 import StarlingClient
 import TupleJSON
+import TupleSpace
 
 struct QueueShowCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
@@ -23,15 +24,19 @@ struct QueueShowCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        let (jobs, failed, schedules, isPaused) = try await connection.withClient(as: .admin) { client in
-            let actions = QueueActions(queue.name, of: client)
-            let hidden = try await actions.hiddenJobs()
-            let jobs =
-                hidden.filter { $0.worker != nil }.prefix(limit) + (try await actions.waiting(limit: limit))
-                + hidden.filter { $0.worker == nil }.prefix(limit)
+        let (jobs, failed, schedules, isPaused) = try await QueueAccess.use(connection) { access in
+            let actions = await access.actions(queue.name)
+            // Only admins may read policies. Others get no warning.
+            if (try? await QueueActions(queue.name, of: access.admin).isOpenToMembers()) == true {
+                Terminal.complain("every member of the site can use this queue: see starling queue grant --help")
+            }
+            var jobs = try await actions.running(limit: limit)
+            jobs += try await actions.waiting(limit: limit)
+            jobs += try await actions.delayed(limit: limit)
             return (
-                Array(jobs), Array(try await actions.failed().suffix(limit)),
-                try await client.queue(queue.name).schedules(), try await actions.overview().isPaused
+                jobs, Array(try await actions.failed(Page(limit: limit, order: .newest)).reversed()),
+                try await access.client(for: queue.name).queue(queue.name).schedules(),
+                try await actions.overview().isPaused
             )
         }
         if json {
@@ -51,6 +56,9 @@ struct QueueShowCommand: AsyncParsableCommand {
             table.add(schedule.name, "\(schedule.cron) (\(schedule.zone))", String(schedule.text.prefix(60)))
         }
         table.lines.forEach { Terminal.line($0) }
+        if let last = failed.last {
+            Terminal.complain("to see a traceback: starling queue job \(queue.name) \(last.id)")
+        }
     }
 }
 

@@ -16,7 +16,8 @@ public struct CronSchedule: Sendable {
     private let zone: TimeZone
 
     private static let short = [
-        "@hourly": "0 * * * *", "@daily": "0 0 * * *", "@weekly": "0 0 * * 0", "@monthly": "0 0 1 * *",
+        "@hourly": "0 * * * *", "@daily": "0 0 * * *", "@midnight": "0 0 * * *", "@weekly": "0 0 * * 0",
+        "@monthly": "0 0 1 * *", "@yearly": "0 0 1 1 *", "@annually": "0 0 1 1 *",
     ]
     /// The number of days to search. The 29th of February falls on a given day of the week after 40 years at the latest.
     private static let horizon = 41 * 366
@@ -36,7 +37,7 @@ public struct CronSchedule: Sendable {
         }
         var numbers: [Set<Int>] = []
         for (text, field) in zip(fields, CronField.all) { numbers.append(try field.numbers(text)) }
-        guard !name.isEmpty, let zone = TimeZone(identifier: name) else {
+        guard let zone = TimeZone(ofSchedule: name) else {
             throw .schedule("the time zone '\(name.prefix(100))' is not known: write one such as Europe/Berlin")
         }
         (minutes, hours) = (numbers[0].sorted(), numbers[1].sorted())

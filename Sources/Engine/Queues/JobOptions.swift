@@ -17,6 +17,10 @@ public struct JobOptions: Equatable, Sendable {
     public var unique: String?
     /// Names of queues. The result becomes a job of the first queue, and so on. The last result has the id of the first job.
     public var then: [String] = []
+    /// The pauses before the first, second and later retries. The last one repeats. Empty means 1, 2, 4 … seconds, at most 300.
+    public var backoff: [Duration] = []
+    /// Texts that the worker gets with the job, such as the id of a trace.
+    public var headers: [String: String] = [:]
     /// The id under which the result is stored, if it is not the job's own.
     package var resultID: String?
     /// Options that this release does not know. Programs of later releases have set them.
@@ -24,11 +28,15 @@ public struct JobOptions: Equatable, Sendable {
 
     public init(
         priority: JobPriority = .normal, attempts: Int? = nil, limit: Duration? = nil, keep: Duration? = nil,
-        unique: String? = nil, then: [String] = []
+        unique: String? = nil, then: [String] = [], backoff: [Duration] = [], headers: [String: String] = [:]
     ) {
         (self.priority, self.attempts, self.limit) = (priority, attempts, limit)
         (self.keep, self.unique, self.then) = (keep, unique, then)
+        (self.backoff, self.headers) = (backoff, headers)
     }
+
+    /// The most bytes of all names and values of a job's headers.
+    package static let headerBytes = 8_192
 
     /// - Throws: if an option is invalid.
     package func validate() throws(Failure) {
@@ -36,6 +44,13 @@ public struct JobOptions: Equatable, Sendable {
         for (name, time) in [("limit", limit), ("keep", keep)] {
             guard let time, !(time > .zero && time <= .milliseconds(Limits.leaseMilliseconds)) else { continue }
             throw .job("'\(name)' must be more than 0 and at most \(Limits.leaseMilliseconds / 86_400_000) days")
+        }
+        guard backoff.allSatisfy({ $0 >= .zero && $0 <= QueueTimes.longestBackoff }) else {
+            throw .job("each pause of 'backoff' must be 0 to 30 days")
+        }
+        let size = headers.reduce(0) { $0 + $1.key.utf8.count + $1.value.utf8.count }
+        guard size <= Self.headerBytes else {
+            throw .job("'headers' have at most \(Self.headerBytes) bytes, not \(size)")
         }
         for queue in then { try SpaceName.validate(QueueSpaces(queue).jobs) }
     }
@@ -54,6 +69,9 @@ extension JobOptions {
             case ("unique", .string(let key)): unique = key
             case ("then", .list(let queues)):
                 then = queues.compactMap { if case .string(let name) = $0 { name } else { nil } }
+            case ("backoff", .list(let pauses)): backoff = pauses.compactMap { Duration(seconds: $0) }
+            case ("headers", .map(let entries)):
+                for entry in entries { if case .string(let text) = entry.value { headers[entry.key] = text } }
             case ("id", .string(let id)): resultID = id
             default: others.append(entry)
             }
@@ -63,12 +81,30 @@ extension JobOptions {
     package var map: [Value.MapEntry] {
         var entries = others
         if let attempts { entries.append(.init(key: "attempts", value: .int(Int64(attempts)))) }
+        if !backoff.isEmpty {
+            entries.append(.init(key: "backoff", value: .list(backoff.map { .double($0 / .seconds(1)) })))
+        }
+        if !headers.isEmpty {
+            let texts = headers.map { Value.MapEntry(key: $0.key, value: .string($0.value)) }
+            entries.append(.init(key: "headers", value: .map(Self.sorted(texts))))
+        }
         if let resultID { entries.append(.init(key: "id", value: .string(resultID))) }
         if let keep { entries.append(.init(key: "keep", value: .double(keep / .seconds(1)))) }
         if let limit { entries.append(.init(key: "limit", value: .double(limit / .seconds(1)))) }
         if !then.isEmpty { entries.append(.init(key: "then", value: .list(then.map { .string($0) }))) }
         if let unique { entries.append(.init(key: "unique", value: .string(unique))) }
-        return entries.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
+        return Self.sorted(entries)
+    }
+
+    private static func sorted(_ entries: [Value.MapEntry]) -> [Value.MapEntry] {
+        entries.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
+    }
+
+    /// The options of the next job of a chain. It inherits all but the unique key.
+    package func following(_ id: TupleID) -> JobOptions {
+        var next = self
+        (next.unique, next.then, next.resultID) = (nil, Array(then.dropFirst()), resultID ?? id.description)
+        return next
     }
 }
 
@@ -77,7 +113,7 @@ extension Duration {
     fileprivate init?(seconds value: Value) {
         switch value {
         case .int(let seconds): self = .seconds(seconds)
-        case .double(let seconds): self = .seconds(seconds)
+        case .double(let seconds) where seconds.magnitude < 1e15: self = .seconds(seconds)
         default: return nil
         }
     }

@@ -69,17 +69,24 @@ public struct QueueActions: Sendable {
     /// - Returns: how many jobs were added, and how many were not because of their unique keys.
     package func retriedAll() async throws(Failure) -> (added: Int, kept: Int) {
         var (added, kept) = (0, 0)
-        for job in try await failed() {
-            switch try await retried(job.id) {
-            case .added: added += 1
-            case .keyIsTaken: kept += 1
-            case .isGone: continue
+        // Jobs that fail again meanwhile are not retried twice.
+        guard let newest = try await failed(Page(limit: 1, order: .newest)).first else { return (0, 0) }
+        var page = Page(limit: Limits.pageTuples, before: TupleID(newest.record.rawValue + 1))
+        repeat {
+            let jobs = try await failed(page)
+            for job in jobs {
+                switch try await retried(job.id) {
+                case .added: added += 1
+                case .keyIsTaken: kept += 1
+                case .isGone: continue
+                }
             }
-        }
+            page.after = jobs.last?.record
+        } while page.after != nil
         return (added, kept)
     }
 
-    /// Deletes a job that waits, comes later or was given up.
+    /// Deletes a job that waits, comes later or was given up. This also frees the unique key of a job that no longer exists.
     /// - Returns: false if there is no such job, or somebody works on it.
     public func delete(_ id: TupleID) async throws(Failure) -> Bool {
         let forgetting = Transaction([
@@ -91,7 +98,11 @@ public struct QueueActions: Sendable {
             return true
         }
         // A job that comes later has a reservation. One that a worker holds has none.
-        guard let later = try await hidden(id), let reservation = later.reservation else { return false }
+        guard let later = try await hidden(id) else {
+            try await freeKey(ofMissing: id)
+            return false
+        }
+        guard let reservation = later.reservation else { return false }
         let (reply, _) = try await reservations.perform(.reservation(reservation, .complete), key: nil)
         if case .noMatch = reply { return false }
         try await forget(later.stored)
@@ -104,6 +115,15 @@ public struct QueueActions: Sendable {
         guard let reservation = try await hidden(id)?.reservation else { return false }
         let (reply, _) = try await reservations.perform(.reservation(reservation, .release), key: nil)
         return reply != .noMatch
+    }
+
+    /// Frees a job's unique key, unless the job exists. Such keys remain if somebody takes jobs from their space directly.
+    func freeKey(ofMissing id: TupleID) async throws(Failure) {
+        let key = Template([.literal(.string("unique")), .type(.string), .literal(.int(Int64(clamping: id.rawValue)))])
+        guard try await store.count(key, in: spaces.control).count > 0,
+            try await store.locate(id, in: spaces.jobs).tuple == nil
+        else { return }
+        _ = try await store.takeAll(key, from: spaces.control, page: Page(limit: 1))
     }
 
     private func hidden(_ id: TupleID) async throws(Failure) -> HiddenTuple? {

@@ -36,12 +36,14 @@ public struct FailedJob: Equatable, Sendable {
 
 extension QueueActions {
     /// The names of all queues, for admins.
-    public static func names(in store: any TupleStore) async throws(Failure) -> [String] {
+    public static func names(
+        in store: any TupleStore, consistency: Consistency = .linearizable
+    ) async throws(Failure) -> [String] {
         var names: Set<String> = []
         var after: String?
         repeat {
             let (reply, _) = try await store.ask(
-                .spaces(after: after, limit: Limits.pageTuples), consistency: .linearizable)
+                .spaces(after: after, limit: Limits.pageTuples), consistency: consistency)
             guard case .spaces(let page, let more) = reply else { throw .unexpected(reply) }
             for space in page {
                 for suffix in [QueueSpaces.suffix, " failed"] where space.name.hasSuffix(suffix) {
@@ -53,7 +55,30 @@ extension QueueActions {
         return names.filter { !$0.isEmpty }.sorted()
     }
 
-    public func overview() async throws(Failure) -> QueueOverview {
+    /// Counts the jobs. The time does not depend on their number.
+    public func overview(consistency: Consistency = .linearizable) async throws(Failure) -> QueueOverview {
+        do throws(Failure) {
+            let counts = try await store.counts(of: spaces.jobs, consistency: consistency).counts
+            // Ticks have three fields.
+            let jobs = counts.groups.filter { $0.fields == 2 || $0.fields == 4 }
+            let failed = try await store.count(
+                Template([.any, .any, .any]), in: spaces.failed, consistency: consistency)
+            let paused = try await store.count(
+                Template([.literal(.string("paused"))]), in: spaces.control, consistency: consistency)
+            return QueueOverview(
+                name: spaces.name, waiting: jobs.map(\.visible).reduce(0, +), running: Int(clamping: counts.held),
+                later: Int(clamping: jobs.map(\.reserved).reduce(0, +)), failed: failed.count,
+                isPaused: paused.count > 0)
+        } catch {
+            guard consistency == .linearizable, error.code == .notAllowed || error.code == .malformed else {
+                throw error
+            }
+            return try await overviewByListing()
+        }
+    }
+
+    /// For callers who may read only some jobs, and for servers of earlier releases.
+    private func overviewByListing() async throws(Failure) -> QueueOverview {
         let hidden = try await allHidden()
         let later = hidden.count { $0.reservation != nil }
         return QueueOverview(
@@ -74,17 +99,33 @@ extension QueueActions {
         return found.sorted { $0.id < $1.id }.prefix(limit).compactMap { ListedJob($0) }
     }
 
-    /// Jobs that somebody works on, followed by those that come later, in the order of their time.
-    public func hiddenJobs() async throws(Failure) -> [ListedJob] {
+    /// Jobs that somebody works on, followed by those that come later, in the order of their time. This reads all of them.
+    public func hiddenJobs() async throws(Failure) -> [ListedJob] { try await listed(allHidden()) }
+
+    /// The oldest jobs that somebody works on.
+    public func running(limit: Int) async throws(Failure) -> [ListedJob] {
+        try await listed(store.heldBySessions(in: spaces.jobs, limit: limit))
+    }
+
+    /// The delayed jobs that are due first.
+    public func delayed(limit: Int) async throws(Failure) -> [ListedJob] {
+        // Each schedule has a tick among the delayed tuples.
+        let ticks = Int(clamping: try await count(Template(Array(repeating: .any, count: 6)), spaces.control))
+        let next = try await store.nextToAppear(in: spaces.jobs, limit: min(limit + ticks, Limits.pageTuples))
+        return Array(try await listed(next).prefix(limit))
+    }
+
+    private func listed(_ tuples: [HiddenTuple]) async throws(Failure) -> [ListedJob] {
         var said: [Int64: (worker: String, progress: String)] = [:]
         let template = Template([.type(.int), .type(.string), .type(.string), .type(.string)])
-        for one in try await store.readAllPages(template, from: spaces.running) {
+        let isAnyRunning = tuples.contains { $0.reservation == nil }
+        for one in isAnyRunning ? try await store.readAllPages(template, from: spaces.running) : [] {
             guard case .int(let id) = one.tuple.fields[0], case .string(let worker) = one.tuple.fields[1],
                 case .string(let progress) = one.tuple.fields[3]
             else { continue }
             said[id] = (worker, progress)
         }
-        let jobs = try await allHidden().compactMap { hidden -> ListedJob? in
+        let jobs = tuples.compactMap { hidden -> ListedJob? in
             var job = ListedJob(hidden.stored)
             if hidden.reservation != nil {
                 job?.secondsLeft = Double(hidden.milliseconds) / 1_000
@@ -104,8 +145,18 @@ extension QueueActions {
         try await store.readAllPages(Self.given, from: spaces.failed).compactMap { FailedJob($0) }
     }
 
-    private static var given: Template { Template([.type(.string), .type(.string), .type(.string)]) }
-    private static var optional: Template {
+    /// A page of the jobs that were given up.
+    public func failed(_ page: Page) async throws(Failure) -> [FailedJob] {
+        try await store.readAll(Self.given, from: spaces.failed, page: page).tuples.compactMap { FailedJob($0) }
+    }
+
+    /// Where the last attempt of a job failed; empty if that is not known.
+    package func traceback(of id: TupleID) async throws(Failure) -> String {
+        try await FailedAttempt.last(of: id, in: spaces, of: store)?.traceback ?? ""
+    }
+
+    static var given: Template { Template([.type(.string), .type(.string), .type(.string)]) }
+    static var optional: Template {
         Template([.literal(.string("job")), .type(.string), .type(.string), .type(.map)])
     }
 

@@ -83,21 +83,32 @@ package struct QueueSchedules: Sendable {
         }
     }
 
-    /// The steps by which a worker ends a tick that it holds.
-    /// - Parameter now: the cluster's time, in ms since 1970.
-    /// - Returns: nil if the schedule was removed or replaced.
-    package func steps(ofTick id: Int64, due: Int64, now: UInt64) async throws(Failure) -> [Transaction.Step]? {
-        guard let schedule = try await all().first(where: { $0.id.rawValue == UInt64(clamping: id) })?.schedule,
-            let times = try? CronSchedule(schedule.cron, zone: schedule.zone)
-        else { return nil }
-        // If no worker ran at several due times, the job is added only once.
-        let next = times.next(after: max(now, UInt64(clamping: due)))
-        let same = Transaction.TemplateExpression(schedule.tuple.fields.map { .plain(.literal($0)) })
-        let job = QueuedTuple.job(schedule.text, schedule.options)
-        return [
-            .read(space: spaces.control, same), .write(space: spaces.jobs, .init(job.tuple), lease: .forever),
-            tick(.value(.int(id)), due: next),
-        ]
+    /// The schedule of a tick; nil if it was removed or replaced.
+    package func schedule(ofTick id: Int64) async throws(Failure) -> QueueSchedule? {
+        try await all().first { $0.id.rawValue == UInt64(clamping: id) }?.schedule
+    }
+
+    /// The transaction by which a worker ends a tick that it holds. If it has two alternatives, the first one skips the run, because a job with the
+    /// schedule's unique key is still waiting or running.
+    /// - Parameter time: the later of the due time and the cluster's time, in ms since 1970. So runs that were missed become one run.
+    /// - Throws: if this machine does not understand the schedule or its time zone.
+    package func transaction(
+        running schedule: QueueSchedule, id: Int64, at time: UInt64
+    ) throws(Failure) -> Transaction {
+        let next = tick(.value(.int(id)), due: try CronSchedule(schedule.cron, zone: schedule.zone).next(after: time))
+        let same = Transaction.Step.read(
+            space: spaces.control, .init(schedule.tuple.fields.map { .plain(.literal($0)) }))
+        let job = Transaction.Step.write(
+            space: spaces.jobs, .init(QueuedTuple.job(schedule.text, schedule.options).tuple), lease: .forever)
+        guard let key = schedule.options.unique else { return Transaction([.init(.always, [same, job, next])]) }
+        let holder = Transaction.TemplateExpression([
+            .plain(.literal(.string("unique"))), .plain(.literal(.string(key))), .plain(.type(.int)),
+        ])
+        let mark = Transaction.TupleExpression([.value(.string("unique")), .value(.string(key)), .id(ofStep: 2)])
+        return Transaction([
+            .init(.read(space: spaces.control, holder), [same, next]),
+            .init(.always, [same, job, .write(space: spaces.control, mark, lease: .forever), next]),
+        ])
     }
 
     private func tick(_ schedule: Transaction.Field, due: UInt64) -> Transaction.Step {

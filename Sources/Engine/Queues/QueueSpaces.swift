@@ -9,7 +9,7 @@ public struct QueueSpaces: Hashable, Sendable {
     /// Jobs that wait, are worked on, or come later.
     package var jobs: String { name + Self.suffix }
     package var results: String { "\(name) results" }
-    /// One tuple for each failed attempt.
+    /// Two tuples for each failed attempt: see `FailedAttempt`.
     package var errors: String { "\(name) errors" }
     /// Jobs that were given up.
     package var failed: String { "\(name) failed" }
@@ -18,18 +18,25 @@ public struct QueueSpaces: Hashable, Sendable {
     /// Schedules, keys of unique jobs, and whether the queue is paused.
     package var control: String { "\(name) control" }
 
+    package var all: [String] { [jobs, results, errors, failed, running, control] }
+
     package static let suffix = " jobs"
 }
 
 /// How long the tuples of a queue are kept.
 package enum QueueTimes {
     package static let results = Timeout.milliseconds(7 * 86_400_000)
-    package static let errors = Timeout.milliseconds(86_400_000)
+    /// Counted from the time of the retry.
+    package static let errorMilliseconds: UInt64 = 7 * 86_400_000
     package static let failed = Timeout.milliseconds(90 * 86_400_000)
     package static let running = Timeout.milliseconds(7 * 86_400_000)
 
+    package static let longestBackoff = Duration.seconds(30 * 86_400)
+
     /// The pause in ms before a job returns after so many failures.
-    package static func pause(afterFailures count: UInt64) -> UInt64 {
-        min(1_000 << min(count - min(count, 1), 20), 300_000)
+    package static func pause(afterFailures count: UInt64, backoff: [Duration] = []) -> UInt64 {
+        let earlier = count - min(count, 1)
+        guard !backoff.isEmpty else { return min(1_000 << min(earlier, 20), 300_000) }
+        return min(backoff[Int(min(earlier, UInt64(backoff.count - 1)))], longestBackoff).wholeMilliseconds
     }
 }

@@ -45,10 +45,11 @@ extension Transaction.TemplateExpression {
 }
 
 extension QueueSpaces {
-    /// Writes the tuple of a running job, without the job's text.
-    package func steps(beginning id: TupleID, worker: String) -> [Transaction.Step] {
+    /// Writes the tuple of a running job. It leaves out a long text.
+    package func steps(beginning id: TupleID, text: String, worker: String) -> [Transaction.Step] {
         let id = Value.int(Int64(clamping: id.rawValue))
-        return steps(beginning: .plain(.literal(id)), .value(id), worker: worker, text: .value(.string("")))
+        let text = Value.string(text.utf8.count <= 65_536 ? text : "")
+        return steps(beginning: .plain(.literal(id)), .value(id), worker: worker, text: .value(text))
     }
 
     func steps(
@@ -83,9 +84,7 @@ extension QueueSpaces {
         ]
         steps += self.steps(ending: id, options)
         guard let next = options.then.first else { return steps }
-        var following = JobOptions(priority: options.priority, then: Array(options.then.dropFirst()))
-        following.resultID = filed
-        let job = QueuedTuple.job(result, following)
+        let job = QueuedTuple.job(result, options.following(id))
         steps.append(.write(space: QueueSpaces(next).jobs, .init(job.tuple), lease: .forever))
         return steps
     }

@@ -4,6 +4,7 @@
 @_exported import struct Queues.FailedJob
 @_exported import struct Queues.JobOptions
 @_exported import enum Queues.JobPriority
+@_exported import struct Queues.JobState
 @_exported import struct Queues.ListedJob
 @_exported import struct Queues.QueueActions
 @_exported import struct Queues.QueueOverview

@@ -44,9 +44,12 @@ public enum Limits {
     public static let statementBytes = 1 << 20
     /// The longest finite lease of a tuple.
     public static let leaseMilliseconds: UInt64 = 366 * 86_400_000
+    /// How far ahead the time may be at which a delayed tuple appears. A schedule for 29 February may have to wait 8 years.
+    public static let appearanceMilliseconds: UInt64 = 3_653 * 86_400_000
     /// Bytes of the tuples that one take-all takes, and of the unacknowledged replies that a session may have before it must acknowledge some.
     public static let takeAllBytes = 1 << 20
     public static let keptReplyBytes = 16 << 20
+    /// The number of reserved and delayed tuples below feature level 9.
     public static let reservations = 100_000
     /// The longest time for which a tuple can be reserved, or a reservation extended.
     public static let reservationMilliseconds: UInt64 = 30 * 86_400_000

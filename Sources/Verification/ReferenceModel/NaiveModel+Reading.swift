@@ -23,19 +23,46 @@ extension NaiveModel {
         // This works only for the present state, because the model does not remember earlier holders.
         case .held(let space, let id):
             return judge.who.isAdmin ? .count(UInt64(heldPlaces(in: space, before: id).count)) : .refused
-        case .hidden(let space, let after, let limit):
+        case .hidden(let space, _, _), .nextToAppear(let space, _), .heldBySessions(let space, _), .counts(let space),
+            .locate(let space, _):
             if judge.isForbidden(NaiveJudge.reading, space) { return .refused }
-            let readable = items.filter {
-                $0.standing == .held && $0.space == space && $0.id > after ?? TupleID(0)
-                    && judge.isAllowed(NaiveJudge.reading, space, $0.tuple)
-            }
-            return .hidden(readable.prefix(limit).map(hidden), more: readable.count > limit)
+            return answer(aboutHidden: query, in: space, judge)
         case .read(let space, let template), .count(let space, let template), .readAll(let space, let template, _):
             if judge.isForbidden(NaiveJudge.reading, space) { return .refused }
             let readable = visible(in: space, at: index).filter {
                 template.matches($0.tuple) && judge.isAllowed(NaiveJudge.reading, space, $0.tuple)
             }
             return answer(query, from: readable)
+        }
+    }
+
+    private func answer(aboutHidden query: Query, in space: String, _ judge: NaiveJudge) -> Reply {
+        let visible = visible(in: space, at: index).filter { judge.isAllowed(NaiveJudge.reading, space, $0.tuple) }
+        let all = items.filter {
+            $0.standing == .held && $0.space == space && judge.isAllowed(NaiveJudge.reading, space, $0.tuple)
+        }.map(hidden)
+        let (reserved, held) = (all.filter { $0.reservation != nil }, all.filter { $0.reservation == nil })
+        func page(_ tuples: [HiddenTuple], _ limit: Int) -> Reply {
+            .hidden(Array(tuples.prefix(limit)), more: tuples.count > limit)
+        }
+        switch query {
+        case .hidden(_, let after, let limit): return page(all.filter { $0.stored.id > after ?? TupleID(0) }, limit)
+        case .heldBySessions(_, let limit): return page(held, limit)
+        case .nextToAppear(_, let limit):
+            let order = reservations.sorted { ($0.end, $0.id.rawValue) < ($1.end, $1.id.rawValue) }
+            return page(order.compactMap { next in reserved.first { $0.reservation == next.id } }, limit)
+        case .locate(_, let id):
+            if let hidden = all.first(where: { $0.stored.id == id }) { return page([hidden], 1) }
+            return visible.first { $0.id == id }.map { .found($0, position: Position(index: 0, ordinal: 0)) }
+                ?? .noMatch
+        default:
+            let groups = (1...Limits.fieldsPerTuple).map { fields in
+                SpaceCounts.Group(
+                    fields: fields, visible: UInt64(visible.count { $0.tuple.fields.count == fields }),
+                    reserved: UInt64(reserved.count { $0.stored.tuple.fields.count == fields }))
+            }
+            return .counts(
+                SpaceCounts(groups: groups.filter { $0.visible + $0.reserved > 0 }, held: UInt64(held.count)))
         }
     }
 

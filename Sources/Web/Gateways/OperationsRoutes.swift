@@ -5,6 +5,7 @@ import HummingbirdCore
 import MastodonAPI
 import Microblog
 import TupleJSON
+import TupleSpace
 
 /// Health and metrics, for orchestrators and Prometheus.
 struct OperationsRoutes: Sendable {
@@ -45,11 +46,14 @@ struct OperationsRoutes: Sendable {
         }
         routes.on(.get, "/metrics") { _ in
             let counts = openRequests.counts
+            let store = microblog.database.store
+            let queues = await QueueMetrics.families(
+                admin: store.acting(as: .operator), server: store.acting(as: .user(Credential.serverName)))
             let families =
                 await cluster.metrics() + metrics.families(openStreams: counts.streams, waitingRequests: counts.waits)
                 + [push.metrics] + certificateExpiry() + pictures() + [Self.searchMemory]
                 + (await lastBackup())
-            return .text(PrometheusText.render(families), type: PrometheusText.contentType)
+            return .text(PrometheusText.render(families + queues), type: PrometheusText.contentType)
         }
         return routes
     }

@@ -65,6 +65,8 @@ package struct TupleRoutes: Sendable {
         on(.post, "\(space)/tuples/:id/renew") { try await $0.renew($1) }
         on(.post, "\(space)/count", by: .readers) { try await $0.count($1) }
         on(.post, "\(space)/hidden") { try await $0.hidden($1) }
+        on(.get, "\(space)/counts") { try await $0.counts($1) }
+        on(.get, "\(space)/tuples/:id") { try await $0.locate($1) }
         on(.post, "/v1/statements") { try await $0.statement($1) }
         on(.get, "\(space)/events", by: .shared) { try await $0.events($1) }
         on(.post, "/v1/reservations/:id/complete") { try await $0.complete($1) }
@@ -240,31 +242,6 @@ package struct TupleRoutes: Sendable {
         return respond(.object([.init("count", count)]), position: result.position)
     }
 
-    /// Lists tuples that exist but cannot be found now, because somebody holds them or they appear later.
-    private func hidden(_ context: RequestContext) async throws -> Response {
-        _ = try context.query()
-        var fields = try RequestFields(try await jsonBody(context))
-        let page = try fields.page()
-        try fields.finish(allowing: "limit, after")
-        guard page.before == nil, page.order == .oldest else {
-            throw APIError.malformed("hidden tuples come oldest first: continue with 'after'")
-        }
-        let result = try await store.hidden(in: context.parameter("space"), after: page.after, limit: page.limit)
-        let tuples = result.tuples.map { hidden in
-            var members = [
-                JSON.Member("id", .string(hidden.stored.id.description)),
-                .init("tuple", TupleJSON.json(hidden.stored.tuple)), .init("caller", .string(hidden.caller)),
-            ]
-            if let reservation = hidden.reservation {
-                members.append(.init("reservation", .string(reservation.description)))
-                members.append(.init("until", .double(Double(hidden.milliseconds) / 1_000)))
-            }
-            return JSON.object(members)
-        }
-        return respond(
-            .object([.init("tuples", .array(tuples)), .init("more", .bool(result.more))]), position: result.position)
-    }
-
     // MARK: Shared parts
 
     /// Runs a request that may wait. It counts against the limit of waiting requests, and is cancelled if the client hangs up or the server stops.
@@ -304,7 +281,7 @@ package struct TupleRoutes: Sendable {
                 + (next.map { [.init("next", .string($0.description))] } ?? []))
     }
 
-    private func tupleID(_ context: RequestContext) throws(APIError) -> TupleID {
+    func tupleID(_ context: RequestContext) throws(APIError) -> TupleID {
         let text = context.parameter("id")
         guard let id = UInt64(text), String(id) == text else {
             throw .malformed("a tuple's id is a decimal number, not '\(text.prefix(64))'")

@@ -1,4 +1,5 @@
 import Foundation
+import StarlingClient
 import TupleJSON
 
 /// A job says in JSON what it does.
@@ -32,6 +33,8 @@ struct PlayedJob {
         if seconds("computes") > 0 { usleep(UInt32(seconds("computes") * 1_000_000)) }
         if seconds("waits") > 0 { try await Task.sleep(for: .seconds(seconds("waits"))) }
         if case .bool(true)? = members["fails"] { throw Failed(description: name) }
+        if case .bool(true)? = members["permanent"] { throw PermanentError(name) }
+        if case .bool(true)? = members["nothing"] { return "" }
         return name
     }
 }

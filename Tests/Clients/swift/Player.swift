@@ -79,25 +79,32 @@ actor Player {
 
     // MARK: Queues
 
-    private static let queueRequests = ["add", "work", "stop", "result", "failed", "retry"]
+    private static let queueRequests = [
+        "add", "work", "stop", "result", "failed", "retry", "state", "counts", "clear", "schedule",
+    ]
 
     private func queue(_ request: Request) async throws -> JSON {
         let name = try request.text("queue")
-        let queue = client.queue(name)
+        let (queue, options) = (client.queue(name), request.jobOptions())
         switch request.what {
         case "add":
             var ids: [JSON] = []
             for job in try request.texts("jobs") {
                 let id = try await queue.add(
-                    job, priority: request.option("priority").flatMap(JobPriority.init) ?? .normal,
-                    attempts: request.countOption("attempts"), unique: request.option("unique"))
+                    job, priority: options.priority, delay: request.delay, attempts: options.attempts,
+                    limit: options.limit, unique: options.unique, then: options.then, backoff: options.backoff,
+                    headers: options.headers)
                 ids.append(.string(id.description))
             }
             return .array(ids)
         case "work":
+            let report: QueueWorker.FailureHook = { [output] failure in
+                let trace = Self.json(failure.job.headers["trace"])
+                await output.say(["failure": .array([.count(failure.attempt), .bool(failure.retryIn == nil), trace])])
+            }
             let worker = queue.worker(
                 attempts: (try? request.number("attempts")).map { Int($0) },
-                concurrency: (try? request.number("concurrency")).map { Int($0) } ?? 1
+                concurrency: (try? request.number("concurrency")).map { Int($0) } ?? 1, onFailure: report
             ) { [output] in try await PlayedJob($0.text).play(output) }
             workers[name] = worker
             return .int(Int64(try await worker.run()))
@@ -107,6 +114,21 @@ actor Player {
         case "result":
             let id = TupleID(UInt64(try request.text("job")) ?? 0)
             return try await queue.result(of: id, timeout: request.seconds("timeout")).map { .string($0) } ?? .null
+        case "state":
+            let state = try await queue.state(of: TupleID(UInt64(try request.text("job")) ?? 0))
+            let times: [JSON] = [state.addedAt, state.dueAt, state.startedAt, state.finishedAt].map { .bool($0 != nil) }
+            let texts = [state.result, state.error, state.traceback].map(Self.json)
+            let head: [JSON] = [.string(state.status.rawValue), .count(state.attempts)]
+            return .array(head + texts + [.array(times)])
+        case "counts":
+            let counts = try await queue.counts()
+            return .array([Int(counts.waiting), counts.later, counts.running, Int(counts.failed)].map(JSON.count))
+        case "clear": return .count(try await queue.actions.clear())
+        case "schedule":
+            try await queue.schedule(
+                "schedule", try request.text("cron"), try request.text("job"), priority: options.priority,
+                unique: options.unique)
+            return .null
         case "retry":
             let id = TupleID(UInt64(try request.text("job")) ?? 0)
             return try await queue.actions.retry(id).map { .string($0.description) } ?? .null
@@ -117,6 +139,8 @@ actor Player {
                 })
         }
     }
+
+    private static func json(_ text: String?) -> JSON { text.map { .string($0) } ?? .null }
 
     private func take(_ request: Request) async throws -> HeldTuple? {
         try await client.take(

@@ -30,12 +30,20 @@ struct Request: Sendable {
         return elements.compactMap { if case .string(let text) = $0 { text } else { nil } }
     }
 
-    /// One of `options`, as a text.
-    func option(_ name: String) -> String? {
-        if case .string(let text)? = members["options"]?[name] { text } else { nil }
+    func jobOptions() -> JobOptions {
+        let given = members["options"]
+        func text(_ json: JSON?) -> String? { if case .string(let text)? = json { text } else { nil } }
+        func list(_ name: String) -> [JSON] { if case .array(let elements)? = given?[name] { elements } else { [] } }
+        func duration(_ json: JSON?) -> Duration? { json?.integer.map { Duration.seconds($0) } }
+        return JobOptions(
+            priority: text(given?["priority"]).flatMap(JobPriority.init) ?? .normal,
+            attempts: given?["attempts"]?.integer.map { Int($0) }, limit: duration(given?["limit"]),
+            unique: text(given?["unique"]), then: list("then").compactMap(text),
+            backoff: list("backoff").compactMap(duration),
+            headers: text(given?["headers"]?["trace"]).map { ["trace": $0] } ?? [:])
     }
 
-    func countOption(_ name: String) -> Int? { members["options"]?[name]?.integer.map { Int($0) } }
+    var delay: Duration { .seconds(members["options"]?["delay"]?.integer ?? 0) }
 
     func number(_ name: String) throws -> UInt64 {
         guard let number = members[name]?.integer else { throw Missing(name: name) }

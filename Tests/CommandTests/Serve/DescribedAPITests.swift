@@ -21,7 +21,7 @@ import Testing
                 "--checks",
                 "not_a_server_error,status_code_conformance,content_type_conformance,response_schema_conformance",
             ]
-            let described = 30
+            let described = 32
             let ofPolicies = ["--include-path-regex", "/policy$", "--header", "Authorization: Bearer \(token)"]
             let runs = [
                 (true, [], described), (false, lenient + ["--exclude-path-regex", "/policy$"], described - 6),

@@ -45,4 +45,38 @@ import Testing
             #expect(!after.paused && after.failed.isEmpty && after.jobs.map(\.job) == ["fox.png", "owl.png"])
         }
     }
+
+    @Test("Admins see one job, clear a queue, and give it to a program")
+    func control() async throws {
+        try await withCluster(servers: 1) { cluster in
+            func queue(_ command: String, _ arguments: String...) async throws -> Program.Result {
+                try await cluster.run(["queue", command, "photos"] + arguments)
+            }
+            let owl = String(try await queue("add", "owl.png", "--delay", "3600", "--unique", "owl").output.dropLast())
+            let shown = try await queue("job", owl).output
+            #expect(
+                shown.hasPrefix("state: delayed\nattempts: 0\njob: owl.png\n") && shown.contains("\ndue: 2"), "\(shown)"
+            )
+
+            let asked = try await queue("clear")
+            #expect(asked.code != 0 && asked.errors.contains("0 waiting, 1 delayed and 0 failed jobs"), "\(asked)")
+            #expect(try await queue("clear", "--yes").output == "deleted 1 job\n")
+            #expect(try await queue("job", owl).code != 0)
+            #expect(try await queue("add", "owl.png", "--unique", "owl").output != "\(owl)\n")
+
+            #expect(try await queue("grant", "--user", "photo-worker").code == 0)
+            let refused = try await queue("add", "fox.png")
+            #expect(refused.code == 4, "\(refused)")
+            #expect(try await queue("show").output.contains("owl.png"))
+            #expect(try await queue("grant", "--default").code == 0)
+            #expect(try await queue("add", "fox.png").code == 0)
+
+            // As on a site with accounts.
+            let signedIn = #"{"write":"signed-in","read":"signed-in","take":"signed-in"}"#
+            #expect(try await cluster.run(["admin", "policy", "set", "--default", signedIn]).code == 0)
+            let open = try await queue("show")
+            #expect(open.output.contains("fox.png") && open.errors.contains("every member"), "\(open)")
+            #expect(try await queue("clear", "--yes").output == "deleted 2 jobs\n")
+        }
+    }
 }

@@ -314,6 +314,49 @@ struct QueueTests {
         #expect(try await jobs.actions.failed().map(\.id) == [id])
     }
 
+    @Test("counts attempts across pauses that outlast their records")
+    func longBackoff() async throws {
+        let id = try await jobs.add("ann", attempts: 3, backoff: [.seconds(20 * 86_400)])
+        for _ in 1...3 {
+            try await jobs.work(timeout: .milliseconds(1)) { _ in throw Trouble() }
+            await store.pass(milliseconds: 20 * 86_400_000)
+        }
+        let state = try await jobs.state(of: id)
+        #expect(state.status == .failed && state.attempts == 3 && state.traceback?.contains("Trouble") == true)
+    }
+
+    @Test("does not run a function again whose result is too large", arguments: [Limits.tupleBytes, 2 << 20])
+    func invalidResult(size: Int) async throws {
+        let id = try await jobs.add("large", attempts: 5)
+        try await jobs.work(timeout: .milliseconds(1)) { _ in String(repeating: "x", count: size) }
+        let state = try await jobs.state(of: id)
+        #expect(state.status == .failed && state.attempts == 1)
+    }
+
+    @Test("leaves a schedule that it does not understand to other workers")
+    func unknownZone() async throws {
+        try await jobs.schedule("report", "0 7 * * *", "weather")
+        let template = Template(Array(repeating: .any, count: 6))
+        let stored = try #require(
+            try await store.readAll(template, from: "jobs control", page: Page(limit: 1)).tuples.first)
+        var fields = stored.tuple.fields
+        fields[3] = .string("Mars/Olympus")
+        _ = try await store.replace(stored.id, in: "jobs control", with: Tuple(fields), key: nil)
+        await store.pass(milliseconds: 86_400_000)
+        #expect(try await jobs.work(timeout: .milliseconds(1)) { _ in "done" } == 0)
+        _ = try await store.replace(stored.id, in: "jobs control", with: stored.tuple, key: nil)
+        await store.pass(milliseconds: 61_000)
+        #expect(try await jobs.work(timeout: .milliseconds(1)) { _ in "done" } == 1)
+    }
+
+    @Test("frees a unique key that has outlived its job", arguments: [true, false])
+    func staleKey(clears: Bool) async throws {
+        let id = try await jobs.add("report", unique: "report")
+        _ = try await store.take(id, from: "jobs jobs")
+        if clears { try await jobs.actions.clear() } else { _ = try await jobs.actions.delete(id) }
+        #expect(try await count("control", 3) == 0)
+    }
+
     @Test("does what a schedule says, once, and what was missed once")
     func schedule() async throws {
         for _ in 0..<2 { try await jobs.schedule("report", "0 7 * * *", "weather", zone: "Europe/Berlin") }

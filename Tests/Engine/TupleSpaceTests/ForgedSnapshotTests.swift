@@ -134,10 +134,9 @@ struct ForgedSnapshotTests {
 
         var machine = Self.machine
         let most = Limits.reservations + Limits.placesKept
-        for _ in 0..<most - 2 { machine.reserveAnother() }
-        #expect(try restore(encoded(machine), pieceBytes: 1 << 20).reservationCount == most)
-        machine.reserveAnother()
-        #expect(throws: MalformedBytes.self) { try restore(encoded(machine), pieceBytes: 1 << 20) }
+        // Only the number of tuples limits that of reservations.
+        for _ in 0..<most { machine.reserveAnother() }
+        #expect(try restore(encoded(machine), pieceBytes: 1 << 20).reservationCount == most + 2)
 
         machine = Self.machine
         let text = Value.string(String(repeating: "x", count: Limits.failureTupleBytesPerSession - 6))

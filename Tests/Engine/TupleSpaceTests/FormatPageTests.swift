@@ -121,6 +121,9 @@ struct FormatPageTests {
             "10 tokens behind": .tokens(after: token.digest, limit: 10), "memory of ann": .memory(of: ["ann"]),
             "held of b before 258": .held(space: "b", before: TupleID(258)),
             "10 hidden of b behind 258": .hidden(space: "b", after: TupleID(258), limit: 10),
+            "counts of b": .counts(space: "b"), "locate 258 in b": .locate(space: "b", id: TupleID(258)),
+            "10 of b that appear next": .nextToAppear(space: "b", limit: 10),
+            "10 of b that sessions hold": .heldBySessions(space: "b", limit: 10),
         ]
     }
 
@@ -141,6 +144,8 @@ struct FormatPageTests {
             "5 of 9 bytes, 4 of them ann's": .memory(MemoryReport(limit: 9, total: 5, users: [4])),
             "nil, 258, held by ann for 5 s as 259": .hidden(
                 [HiddenTuple(stored, caller: "ann", reservation: ReservationID(259), milliseconds: 5_000)], more: false),
+            "1 held; with 2 fields, 3 visible and 4 reserved": .counts(
+                SpaceCounts(groups: [.init(fields: 2, visible: 3, reserved: 4)], held: 1)),
             "failed busy": .failed(Failure(.busy, "lon")),
         ]
     }

@@ -158,6 +158,9 @@ struct ModelRun {
             .spaces(after: chance.chance(50) ? space : nil, limit: 1 + chance.below(2)),
             .held(space: space, before: anyTuple()),
             .hidden(space: space, after: chance.chance(30) ? anyTuple() : nil, limit: 1 + chance.below(4)),
+            .nextToAppear(space: space, limit: 2), .heldBySessions(space: space, limit: 2), .counts(space: space),
+            .locate(space: space, id: model.items.last { $0.standing == .held }?.id ?? TupleID(1)),
+            .locate(space: space, id: model.items.last?.id ?? TupleID(1)),
         ]
         return (credential, queries)
     }
@@ -168,6 +171,8 @@ struct ModelRun {
             var expected = model.answer(query, at: model.index, as: reads.credential)
             if case .found(let stored, _) = expected { expected = .found(stored, position: machine.lastPosition) }
             let answer = Self.withoutMessage(machine.answer(query, as: reads.credential))
+            // The model does not know whether a policy depends on the tuple, which forbids counting.
+            if case .counts = expected, answer.failure?.code == .notAllowed, machine.rights.hasPolicies { continue }
             if let found = compare("\(query) as \(reads.credential)", answer, expected) { return found }
         }
         guard let judge = model.judge(reads.credential, at: model.index) else { return nil }
@@ -209,7 +214,7 @@ struct ModelRun {
             case .statement(let alternative, _): kinds.insert(alternative == 1 ? "second alternative" : "statement")
             case .reserved: kinds.insert("reserved")
             case .count(let count): if count > 0 { kinds.insert("dropped") }
-            case .noneSoFar, .spaces, .policy, .tokens, .memory, .hidden: break
+            case .noneSoFar, .spaces, .policy, .tokens, .memory, .hidden, .counts: break
             }
         }
         for event in model.events.suffix(8) { kinds.insert("event \(event.kind)") }

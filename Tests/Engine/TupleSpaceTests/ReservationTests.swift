@@ -41,7 +41,9 @@ struct ReservationTests {
         #expect(test.send(.reservation(reservation, .complete)) == .noMatch, "it has ended already")
     }
 
-    @Test("is one of so many: the next is refused, asked for or waited for, and there is room again when one is over")
+    @Test(
+        "is one of so many below feature level 9: the next is refused, asked for or waited for, and there is room again when one is over"
+    )
     func limit() throws {
         var test = TestMachine()
         for number in 0..<UInt64(Limits.reservations) - 1 {
@@ -62,5 +64,33 @@ struct ReservationTests {
         test.harness.machine.reservations.remove(1)
         test.write(2)
         #expect(test.send(.reserve(1_000))?.first == 2)
+    }
+
+    @Test("is limited only by memory, and is counted and listed without a look at the others")
+    func many() {
+        var test = TestMachine(level: FeatureLevels.manyReservations)
+        let batches = Limits.reservations / Limits.steps + 2
+        for batch in 0..<batches {
+            let delay = Transaction.Appearance.after(milliseconds: UInt64(1_000_000 - batch))
+            let step = Transaction.Step.writeHidden(
+                space: "later", .init([.value(.int(Int64(batch)))]), lease: .forever, until: delay)
+            let steps = Array(repeating: step, count: Limits.steps)
+            #expect(test.send(.statement(Transaction([.init(.always, steps)])), below: test.sequence)?.failure == nil)
+        }
+        test.write(1)
+        #expect(test.send(.reserve(1_000))?.first == 1)
+
+        let group = SpaceCounts.Group(fields: 1, visible: 0, reserved: UInt64(batches * Limits.steps))
+        #expect(test.machine.answer(.counts(space: "later")) == .counts(SpaceCounts(groups: [group])))
+        guard case .hidden(let next, true) = test.machine.answer(.nextToAppear(space: "later", limit: 1)) else {
+            Issue.record("no page")
+            return
+        }
+        #expect(next.map(\.stored.tuple) == [Tuple([.int(Int64(batches - 1))])])
+        // Sorting all reservations for each page would take more than ten seconds.
+        let took = ContinuousClock().measure {
+            for _ in 0..<1_000 { _ = test.machine.answer(.hidden(space: "later", after: next[0].stored.id, limit: 1)) }
+        }
+        #expect(took < .seconds(2))
     }
 }

@@ -56,7 +56,7 @@ struct ManualLimitTests {
         "sessions": Limits.sessions,
         "replies that a session keeps until they are acknowledged": Limits.sessionWindow,
         "waiting takes": Limits.waiters,
-        "takes with `reservation`": Limits.reservations,
+
         "tuples on one page of `read-all`": Limits.pageTuples,
         "bytes that one `take-all` takes": Limits.takeAllBytes,
         "tuples that one request examines without a match": Limits.examinedCandidates,

@@ -37,6 +37,41 @@ struct QueuePageTests {
         }
     }
 
+    @Test("warns while every member can use the queue, shows tracebacks, and has its counts in the metrics")
+    func rights() async throws {
+        let store = InMemoryTupleStore()
+        try await withServer(store: store) { client in
+            let alice = TestBrowser(client, "alice")
+            try await alice.setUp()
+            let tuples: [(space: String, fields: [Value])] = [
+                ("jobs", ["job", "cat.png"]), ("failed", ["7", "fox.png", "no file"]), ("errors", ["7", "no file"]),
+                ("errors", ["7", 1, "no file", "line 3, in <module>"]),
+            ]
+            let program = store.acting(as: .user("photo-worker"))
+            for (space, fields) in tuples {
+                _ = try await program.write(Tuple(fields), to: "photos \(space)", key: nil)
+            }
+            let warning = "Every member can use this queue."
+            for path in ["/admin/queues", "/admin/queues/photos"] {
+                #expect(try await alice.get(path).body.contains(warning), "\(path)")
+            }
+
+            #expect(try await alice.get("/metrics").body.contains("queue=\"photos\",state=\"waiting\"} 1\n"))
+
+            let rule = Rule([[.user("photo-worker"), .role(TokenRecord.adminRole)]])
+            for space in ["jobs", "results", "errors", "failed", "running", "control"] {
+                let policy = Policy(write: rule, read: rule, take: rule)
+                _ = try await store.acting(as: .operator).setPolicy(policy, of: "photos \(space)")
+            }
+            let page = try await alice.get("/admin/queues/photos").body
+            #expect(!page.contains(warning) && page.contains("cat.png") && page.contains("line 3, in &lt;module&gt;"))
+            let metrics = try await alice.get("/metrics").body
+            for (state, count) in [("waiting", 1), ("delayed", 0), ("running", 0), ("failed", 1)] {
+                #expect(metrics.contains("starling_queue_jobs{queue=\"photos\",state=\"\(state)\"} \(count)\n"))
+            }
+        }
+    }
+
     @Test("says how many jobs wait again, and why the others do not")
     func retryAll() async throws {
         let store = InMemoryTupleStore()

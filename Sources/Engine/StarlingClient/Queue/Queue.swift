@@ -30,14 +30,18 @@ public struct Queue: Sendable {
     ///   - keep: how long the result is kept. Nil means as long as the worker says, or a week.
     ///   - unique: a key. While a job with the same key waits or is worked on, no other one is added.
     ///   - then: names of queues. The result becomes a job of the first queue, and so on. The last result has the id of the first job.
+    ///   - backoff: the pauses before the first, second and later retries. The last one repeats.
+    ///   - headers: texts that the worker gets with the job, such as the id of a trace.
     /// - Returns: the id of the job, or that of the existing job with the same key.
     @discardableResult
     public func add(
         _ job: String, priority: JobPriority = .normal, delay: Duration = .zero, at time: Date? = nil,
-        attempts: Int? = nil, limit: Duration? = nil, keep: Duration? = nil, unique: String? = nil, then: [String] = []
+        attempts: Int? = nil, limit: Duration? = nil, keep: Duration? = nil, unique: String? = nil, then: [String] = [],
+        backoff: [Duration] = [], headers: [String: String] = [:]
     ) async throws(Failure) -> TupleID {
         let options = JobOptions(
-            priority: priority, attempts: attempts, limit: limit, keep: keep, unique: unique, then: then)
+            priority: priority, attempts: attempts, limit: limit, keep: keep, unique: unique, then: then,
+            backoff: backoff, headers: headers)
         try options.validate()
         let write = step(writing: job, options, delay, time)
         var alternatives = [Transaction.Alternative(.always, [write])]
@@ -68,11 +72,15 @@ public struct Queue: Sendable {
     @discardableResult
     public func addAll(
         _ jobs: [String], priority: JobPriority = .normal, delay: Duration = .zero, at time: Date? = nil,
-        attempts: Int? = nil, limit: Duration? = nil, keep: Duration? = nil, then: [String] = []
+        attempts: Int? = nil, limit: Duration? = nil, keep: Duration? = nil, then: [String] = [],
+        backoff: [Duration] = [], headers: [String: String] = [:]
     ) async throws(Failure) -> [TupleID] {
-        let options = JobOptions(priority: priority, attempts: attempts, limit: limit, keep: keep, then: then)
+        let options = JobOptions(
+            priority: priority, attempts: attempts, limit: limit, keep: keep, then: then, backoff: backoff,
+            headers: headers)
         try options.validate()
-        return try await store.writeAll(jobs.map { (step(writing: $0, options, delay, time), $0.utf8.count) })
+        let extra = Value.map(options.map).encodedByteCount
+        return try await store.writeAll(jobs.map { (step(writing: $0, options, delay, time), $0.utf8.count + extra) })
     }
 
     private func step(
@@ -129,18 +137,27 @@ public struct Queue: Sendable {
         return nil
     }
 
+    /// Whether a job is waiting, delayed, running, done or failed, with its attempts, times and last error.
+    public func state(of id: TupleID) async throws(Failure) -> JobState { try await actions.state(of: id) }
+
+    /// The numbers of waiting, delayed, running and failed jobs.
+    public func counts() async throws(Failure) -> QueueOverview { try await actions.overview() }
+
     // MARK: - Schedules
 
     /// Adds a job again and again, for example with `schedule("report", "0 7 * * mon-fri", "weather", zone: "Europe/Berlin")`. Each job is added
     /// only once, however many machines there are.
     ///
     /// Call this at each start of your program. The same schedule again changes nothing, and a different one with this name replaces the old one. If
-    /// no worker ran at several due times, the job is added once.
+    /// no worker ran at several due times, the job is added once. With `unique`, a run is skipped while the previous one is waiting or running.
     public func schedule(
         _ name: String, _ cron: String, _ job: String, zone: String = "UTC", priority: JobPriority = .normal,
-        attempts: Int? = nil, limit: Duration? = nil, keep: Duration? = nil, then: [String] = []
+        attempts: Int? = nil, limit: Duration? = nil, keep: Duration? = nil, unique: String? = nil, then: [String] = [],
+        backoff: [Duration] = [], headers: [String: String] = [:]
     ) async throws(Failure) {
-        let options = JobOptions(priority: priority, attempts: attempts, limit: limit, keep: keep, then: then)
+        let options = JobOptions(
+            priority: priority, attempts: attempts, limit: limit, keep: keep, unique: unique, then: then,
+            backoff: backoff, headers: headers)
         try options.validate()
         try await QueueSchedules(spaces, of: store)
             .set(QueueSchedule(name: name, cron: cron, zone: zone, text: job, options: options))
@@ -156,7 +173,7 @@ public struct Queue: Sendable {
         try await QueueSchedules(spaces, of: store).all().map(\.schedule)
     }
 
-    /// The actions of admins: pause, resume, retry, delete, and lists of jobs.
+    /// The actions of admins: pause, resume, retry, delete, clear, and lists of jobs.
     public var actions: QueueActions { QueueActions(name, of: store) }
 }
 

@@ -5,12 +5,13 @@ import TupleSpace
 public struct QueueJob: Sendable {
     public let id: TupleID
     public let text: String
+    /// The texts that the job was added with, such as the id of a trace.
+    public let headers: [String: String]
     let queue: Queue
 
     /// The number of this attempt, from 1.
     public func attempt() async throws(Failure) -> Int {
-        let template = Template([.literal(.string(id.description)), .type(.string)])
-        return Int(clamping: try await queue.store.count(template, in: queue.spaces.errors).count) + 1
+        (try await FailedAttempt.last(of: id, in: queue.spaces, of: queue.store)?.number ?? 0) + 1
     }
 
     /// Reports the progress of the job, for ``Queue/progress(of:)`` and for admins.

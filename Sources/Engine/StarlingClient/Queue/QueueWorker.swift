@@ -1,3 +1,4 @@
+import Logging
 import Queues
 import Synchronization
 import Timeouts
@@ -8,9 +9,10 @@ import Glibc
 #endif
 
 /// A worker that does the jobs of a queue until no more come, or until it is stopped. It can do several jobs at the same time.
-/// ``Queue/work(timeout:attempts:concurrency:limit:keep:_:)`` makes and runs one.
+/// ``Queue/work(timeout:attempts:concurrency:limit:keep:backoff:logger:onFailure:_:)`` makes and runs one.
 public final class QueueWorker: Sendable {
     public typealias Function = @Sendable (QueueJob) async throws -> String
+    public typealias FailureHook = @Sendable (JobFailure) async -> Void
 
     struct Rules: Sendable {
         var timeout: Timeout
@@ -18,6 +20,9 @@ public final class QueueWorker: Sendable {
         var concurrency: Int
         var limit: Duration?
         var keep: Duration?
+        var backoff: [Duration]
+        var logger: Logger
+        var onFailure: FailureHook?
     }
 
     private struct State {
@@ -28,7 +33,7 @@ public final class QueueWorker: Sendable {
         /// The time when the last job that has failed here returns.
         var returning = ContinuousClock.now
         var turns = 0
-        var takes: [Int: Task<HeldTransaction?, any Error>] = [:]
+        var takes: Set<Task<HeldTransaction?, any Error>> = []
         var error: (any Error)?
     }
 
@@ -49,16 +54,18 @@ public final class QueueWorker: Sendable {
     public func stop() {
         let takes = state.withLock { state in
             state.isStopping = true
-            return state.takes.values
+            return state.takes
         }
         for take in takes { take.cancel() }
     }
 
-    /// Does jobs. The first SIGTERM stops the worker, and then the program, unless the program handles that signal itself.
+    /// Does jobs. The first SIGTERM acts like `stop`, unless the program handles that signal itself. The program then has 10 seconds to end.
     /// - Returns: the number of results.
     /// - Throws: the error of a function, if the number of attempts is not limited. The other functions finish their current jobs first.
     @discardableResult
     public func run() async throws -> Int {
+        try JobOptions(attempts: rules.attempts, limit: rules.limit, keep: rules.keep, backoff: rules.backoff)
+            .validate()
         let number = TerminationSignal.add { self.stop() }
         defer { TerminationSignal.remove(number) }
         await withTaskGroup(of: Void.self) { group in
@@ -85,6 +92,7 @@ public final class QueueWorker: Sendable {
                     // The end of the session returns a job that it may hold.
                     try? await session.end()
                     if (error as? Failure)?.code != .sessionExpired { throw error }
+                    rules.logger.warning("a worker of queue '\(queue.name)' has lost its session; its job has returned")
                 }
             } catch {
                 state.withLock { $0.error = $0.error ?? error }
@@ -111,26 +119,9 @@ public final class QueueWorker: Sendable {
         let began = ContinuousClock.now
         /// The last transaction, if it holds no job or the job is finished. The next one acknowledges it.
         var over: HeldTransaction?
-        var isLarge = false
+        var (stage, isLarge) = (QueueTaking.Stage.look, false)
         while !isStopping {
-            let (number, transaction) = state.withLock { state in
-                state.turns += 1
-                return (
-                    state.turns,
-                    QueueTaking.transaction(
-                        queue.spaces, worker: name, turn: state.turns, timeout: waitTime(state), isLarge: isLarge)
-                )
-            }
-            let taking = Task { [over] in try await session.hold(transaction, finishing: over) }
-            state.withLock { $0.takes[number] = taking }
-            // `stop` may have run before the task was in `takes`.
-            if isStopping { taking.cancel() }
-            let found = await withTaskCancellationHandler {
-                await taking.result
-            } onCancel: {
-                taking.cancel()
-            }
-            state.withLock { $0.takes[number] = nil }
+            let found = await ask(transaction(stage, isLarge: isLarge, since: began), in: session, finishing: over)
             // The transaction may have no room for the steps that begin a large job.
             if !isLarge, case .failure(let error as Failure) = found,
                 [.statementFailed, .tupleTooLarge].contains(error.code)
@@ -140,25 +131,63 @@ public final class QueueWorker: Sendable {
             }
             guard let held = try found.get() else {
                 if isIdle(since: began) { return nil }
+                stage = stage == .look ? .hold : .watch
                 continue
             }
+            over = held
+            defer { stage = .look }
+            if stage == .watch { continue }
             if var job = TakenJob(held, in: session, of: queue) {
                 guard isStopping else {
-                    if isLarge { try await job.begin(worker: name) }
+                    try await job.begin(worker: name)
                     return job
                 }
                 try await job.release()
                 return nil
             }
-            over = held
-            switch QueueTaking.kind(ofAlternative: held.alternative) {
-            case .tick: over = try await add(held, in: session)
-            default:
+            if QueueTaking.kind(ofAlternative: held.alternative) == .tick {
+                over = try await TakenTick(queue: queue, session: session, held: held).run(logger: rules.logger)
+            } else {
                 if isIdle(since: began) { return nil }
                 try? await Task.sleep(for: Self.pauseBetweenLooks)
             }
         }
         return nil
+    }
+
+    private func transaction(_ stage: QueueTaking.Stage, isLarge: Bool, since began: ContinuousClock.Instant)
+        -> Transaction
+    {
+        let (turn, wait) = state.withLock { state in
+            state.turns += 1
+            return (state.turns, waitTime(state, since: began))
+        }
+        switch stage {
+        case .look:
+            return QueueTaking.transaction(queue.spaces, beginningAs: isLarge ? nil : name, turn: turn, timeout: .none)
+        case .hold:
+            let timeout = Timeout.milliseconds(min(wait ?? .max, QueueTaking.holdMilliseconds))
+            return QueueTaking.transaction(queue.spaces, beginningAs: nil, turn: turn, timeout: timeout)
+        case .watch: return QueueTaking.watching(queue.spaces, timeout: wait.map { .milliseconds($0) } ?? .forever)
+        }
+    }
+
+    /// Runs a transaction. `stop` cancels it if it waits.
+    private func ask(
+        _ transaction: Transaction, in session: any JobSession, finishing over: HeldTransaction?
+    ) async -> Result<HeldTransaction?, any Error> {
+        let taking = Task<HeldTransaction?, any Error> { try await session.hold(transaction, finishing: over) }
+        // A cancelled transaction that has begun a job would leave the job's running tuple, as if its worker had died.
+        guard transaction.timeout != .none else { return await taking.result }
+        state.withLock { _ = $0.takes.insert(taking) }
+        defer { state.withLock { _ = $0.takes.remove(taking) } }
+        // `stop` may have run before the task was in `takes`.
+        if isStopping { taking.cancel() }
+        return await withTaskCancellationHandler {
+            await taking.result
+        } onCancel: {
+            taking.cancel()
+        }
     }
 
     /// The time between two checks whether a paused queue has resumed. A transaction can wait for a tuple, but not until one is gone.
@@ -172,28 +201,12 @@ public final class QueueWorker: Sendable {
         }
     }
 
-    /// How long to wait for a job. Jobs that this worker is doing, or that return after a failure, may lead to more work.
-    private func waitTime(_ state: State) -> Timeout {
-        guard case .milliseconds(let time) = rules.timeout else { return .forever }
-        let rest = (state.returning - .now).wholeMilliseconds
-        return .milliseconds(max(time, rest, state.busy > 0 ? 1_000 : 0))
-    }
-
-    /// Adds the job of a schedule that is due.
-    /// - Returns: the transaction if it still has to be acknowledged.
-    private func add(_ held: HeldTransaction, in session: any JobSession) async throws(Failure) -> HeldTransaction? {
-        guard let tuple = held.held?.tuple, case .tick(let id, let due)? = QueuedTuple(tuple),
-            case .written(let now, _)? = held.results.last,
-            let steps = try await QueueSchedules(queue.spaces, of: queue.store)
-                .steps(ofTick: id, due: due, now: now.milliseconds)
-        else { return held }
-        do throws(Failure) {
-            _ = try await session.hold(Transaction([.init(.always, steps)]), finishing: held)
-        } catch {
-            // The schedule was replaced at this moment.
-            guard error.code == .statementFailed else { throw error }
-        }
-        return nil
+    /// The milliseconds to wait for a job; nil for ever. Jobs that this worker is doing, or that return after a failure, may lead to more work.
+    private func waitTime(_ state: State, since began: ContinuousClock.Instant) -> UInt64? {
+        guard case .milliseconds(let time) = rules.timeout else { return nil }
+        let left = (Duration.milliseconds(Int64(clamping: time)) - (ContinuousClock.now - began)).wholeMilliseconds
+        let returning = (state.returning - ContinuousClock.now).wholeMilliseconds
+        return max(left, returning, state.busy > 0 ? 1_000 : 0)
     }
 
     // MARK: - Working
@@ -202,11 +215,12 @@ public final class QueueWorker: Sendable {
         state.withLock { $0.busy += 1 }
         defer { state.withLock { $0.busy -= 1 } }
         let attempts = job.options.attempts ?? rules.attempts
-        if job.hasLostItsWorker, let attempts, try await job.countDeath("its worker died", attempts: attempts) {
-            return
+        if job.hasLostItsWorker, let attempts {
+            let failure = try await job.count(WorkerDied(), attempts: attempts, backoff: [.zero])
+            await report(failure)
+            if failure.retryIn == nil { return }
         }
-        let function = function
-        let work = QueueJob(id: job.id, text: job.text, queue: queue)
+        let (function, work) = (function, job.view)
         let running = Task { try await function(work) }
         current.task.withLock { $0 = running }
         let limit = job.options.limit ?? rules.limit
@@ -219,20 +233,54 @@ public final class QueueWorker: Sendable {
             _ = await running.result
             return try await job.release()
         }
-        do {
-            guard let result else { throw TookTooLong(limit: limit ?? .zero) }
-            if try await job.store(try result.get(), keep: rules.keep) { state.withLock { $0.done += 1 } }
-        } catch {
-            guard let attempts else {
-                try await job.release()
-                throw error
+        switch result ?? .failure(TookTooLong(limit: limit ?? .zero)) {
+        case .success(let text): try await store(text, of: job, attempts: attempts)
+        case .failure(let error): try await fail(job, error, attempts: error is PermanentError ? 1 : attempts)
+        }
+        if result == nil, await running.result(within: Self.timeToEnd) == nil {
+            rules.logger.error("job \(job.id) of queue '\(queue.name)' ignores its cancellation; the worker goes on")
+        }
+    }
+
+    /// The time for which a worker waits for a function that has exceeded its limit.
+    private static let timeToEnd = Duration.seconds(3)
+
+    private func store(_ result: String, of job: TakenJob, attempts: Int?) async throws {
+        do throws(Failure) {
+            switch try await job.store(result, keep: rules.keep) {
+            case .done: state.withLock { $0.done += 1 }
+            case .tooLate: rules.logger.warning("job \(job.id) of queue '\(queue.name)' has passed to another worker")
+            case .refused(let error):
+                await report(job.failure(error, attempt: try await job.view.attempt(), retryIn: nil))
             }
-            if let pause = try await job.fail(String(describing: error), attempts: attempts) {
-                state.withLock { $0.returning = max($0.returning, .now + pause) }
+        } catch {
+            // The function has done its work, and another attempt would give an invalid result again.
+            try await fail(job, error, attempts: error.code.isFinal ? attempts.map { _ in 1 } : attempts)
+        }
+    }
+
+    /// Counts a failed attempt. Without a limit on attempts, this releases the job and throws the error.
+    private func fail(_ job: TakenJob, _ error: any Error, attempts: Int?) async throws {
+        guard let attempts else {
+            try await job.release()
+            await report(job.failure(error, attempt: try await job.view.attempt(), retryIn: .zero))
+            throw error
+        }
+        let backoff = job.options.backoff.isEmpty ? rules.backoff : job.options.backoff
+        let failure = try await job.count(error, attempts: attempts, backoff: backoff)
+        if let pause = failure.retryIn {
+            try await job.release(after: pause)
+            // A worker with a timeout waits only for retries that come soon.
+            if pause <= .seconds(300) {
+                state.withLock { $0.returning = max($0.returning, .now + pause + .milliseconds(200)) }
             }
         }
-        // A function that ignores its cancellation may still be running.
-        _ = await running.result
+        await report(failure)
+    }
+
+    private func report(_ failure: JobFailure) async {
+        failure.log(to: rules.logger)
+        await rules.onFailure?(failure)
     }
 
     /// Returns nil if the function takes longer than the limit. It is cancelled then, but may ignore that.
@@ -248,43 +296,4 @@ public final class QueueWorker: Sendable {
 
 private final class CurrentFunction: Sendable {
     let task = Mutex<Task<String, any Error>?>(nil)
-}
-
-private struct TookTooLong: Error, CustomStringConvertible {
-    var limit: Duration
-    var description: String { "it took longer than its limit of \(limit)" }
-}
-
-extension Queue {
-    /// Does the jobs of the queue until none has come for `timeout`. If a worker dies or is cut off, another one may do
-    /// its job again, but only one result is kept.
-    /// - Parameters:
-    ///   - timeout: how long to wait for another job before this function returns.
-    ///   - attempts: the number of failures after which a job is given up. Until then, a job whose function throws an error returns after 1, 2, 4 …
-    ///     seconds. The death of a worker counts as a failure. Nil means that this function throws the error, and the job returns.
-    ///   - concurrency: how many jobs to do at the same time.
-    ///   - limit: the time limit for an attempt. The function's task is cancelled after that.
-    ///   - keep: how long results are kept; nil means a week. The job's own options have a higher precedence.
-    ///   - function: returns the result of a job.
-    /// - Returns: the number of results.
-    @discardableResult
-    public func work(
-        timeout: Timeout = .forever, attempts: Int? = nil, concurrency: Int = 1, limit: Duration? = nil,
-        keep: Duration? = nil, _ function: @escaping QueueWorker.Function
-    ) async throws -> Int {
-        try await worker(
-            timeout: timeout, attempts: attempts, concurrency: concurrency, limit: limit, keep: keep, function
-        ).run()
-    }
-
-    /// Makes a worker with the parameters of `work`, which can be stopped: ``QueueWorker/stop()``.
-    public func worker(
-        timeout: Timeout = .forever, attempts: Int? = nil, concurrency: Int = 1, limit: Duration? = nil,
-        keep: Duration? = nil, _ function: @escaping QueueWorker.Function
-    ) -> QueueWorker {
-        QueueWorker(
-            self,
-            .init(timeout: timeout, attempts: attempts, concurrency: concurrency, limit: limit, keep: keep),
-            function)
-    }
 }

@@ -24,20 +24,33 @@ struct TakenJob: Sendable {
     /// Whether the job's last worker died, or was silent for too long.
     var hasLostItsWorker: Bool { if case .found? = beginning.results.dropFirst().first { true } else { false } }
 
-    /// Writes the tuple of this running job, if the transaction that took the job had no room for it.
+    /// The job as its function gets it.
+    var view: QueueJob { QueueJob(id: id, text: text, headers: options.headers, queue: queue) }
+
+    /// Writes the tuple of this running job, unless the transaction that took the job has done so.
     mutating func begin(worker: String) async throws(Failure) {
-        let steps = queue.spaces.steps(beginning: id, worker: worker)
+        guard held.results.count == 1 else { return }
+        let steps = queue.spaces.steps(beginning: id, text: text, worker: worker)
         beginning = try await session.hold(Transaction([.init(.always, steps)]), finishing: nil) ?? held
     }
 
     // MARK: - Ends
 
+    enum Stored {
+        case done
+        /// The job already had a result, or has returned and belongs to another worker.
+        case tooLate
+        /// The cluster has refused the result, so the job has failed.
+        case refused(Failure)
+    }
+
     /// Writes the result and ends the job, atomically.
-    /// - Returns: false if the job already had a result, or has returned and belongs to another worker.
     /// - Throws: if the result is invalid. The job is still held then.
-    func store(_ result: String, keep: Duration?) async throws(Failure) -> Bool {
-        // The next job of a chain contains the result, too. If the cluster refused to write both, it would still acknowledge this job.
-        let most = (Limits.statementBytes - 512) / 2
+    func store(_ result: String, keep: Duration?) async throws(Failure) -> Stored {
+        // Check the size first. If the cluster refused the result, it would still acknowledge this job.
+        try Tuple([.string(options.resultID ?? id.description), .string(result)]).validate()
+        // The next job of a chain contains the result, too.
+        let most = (Limits.statementBytes - 512 - Value.map(options.map).encodedByteCount) / 2
         guard options.then.isEmpty || result.utf8.count <= most else {
             throw Failure(.tupleTooLarge, "The result of a job with a next queue has at most \(most) bytes.")
         }
@@ -47,16 +60,18 @@ struct TakenJob: Sendable {
         try TupleSpace.Operation.statement(transaction).validate()
         do {
             _ = try await session.hold(transaction, finishing: held)
-            return true
+            return .done
         } catch {
             switch error.code {
-            case .sessionExpired: return false
+            case .sessionExpired: break
             // The job is acknowledged, so its key must go, too. Otherwise, nobody could ever add a job with this key again.
             case .statementFailed: try await run(queue.spaces.steps(ending: id, options))
-            case _ where error.code.isFinal: try await putBack(because: error)
+            case _ where error.code.isFinal:
+                try await putBack(because: error)
+                return .refused(error)
             default: throw error
             }
-            return false
+            return .tooLate
         }
     }
 
@@ -67,35 +82,22 @@ struct TakenJob: Sendable {
         try await held.release(after: delay)
     }
 
-    /// Returns the job after a pause, or gives it up if this was the last attempt.
-    /// - Returns: the pause, or nil if the job was given up.
-    func fail(_ error: String, attempts: Int) async throws(Failure) -> Duration? {
-        let told = String(error.prefix(1_000))
-        let count = try await count(told)
-        if count >= UInt64(attempts) {
-            try await giveUp(told)
-            return nil
-        }
-        let pause = Duration.milliseconds(QueueTimes.pause(afterFailures: count))
-        try await release(after: pause)
-        return pause
+    /// Records a failed attempt, and gives the job up if that was its last one. Otherwise the job is still held.
+    /// - Parameter backoff: the pauses before retries.
+    func count(_ error: any Error, attempts: Int, backoff: [Duration]) async throws(Failure) -> JobFailure {
+        let number = try await view.attempt()
+        let pause = number < attempts ? QueueTimes.pause(afterFailures: UInt64(number), backoff: backoff) : nil
+        // Swift's errors have no stack trace. Their type and their full description come closest.
+        let attempt = FailedAttempt(
+            number: number, error: String(String(describing: error).prefix(1_000)),
+            traceback: String("\(String(reflecting: type(of: error))): \(String(reflecting: error))".prefix(8_000)))
+        try await run(attempt.steps(recording: id, in: queue.spaces, pause: pause))
+        if pause == nil { try await giveUp(attempt.error) }
+        return failure(error, attempt: number, retryIn: pause.map { .milliseconds($0) })
     }
 
-    /// Counts the death of the last worker as a failed attempt.
-    /// - Returns: true if that was the last attempt, and the job was given up. Otherwise, a new attempt may begin.
-    func countDeath(_ error: String, attempts: Int) async throws(Failure) -> Bool {
-        guard try await count(error) >= UInt64(attempts) else { return false }
-        try await giveUp(error)
-        return true
-    }
-
-    /// Records a failed attempt.
-    /// - Returns: the number of failed attempts so far.
-    private func count(_ error: String) async throws(Failure) -> UInt64 {
-        let failure = Tuple([.string(id.description), .string(error)])
-        try await run([.write(space: queue.spaces.errors, .init(failure), lease: QueueTimes.errors)])
-        let template = Template([.literal(.string(id.description)), .type(.string)])
-        return try await queue.store.count(template, in: queue.spaces.errors).count
+    func failure(_ error: any Error, attempt: Int, retryIn: Duration?) -> JobFailure {
+        JobFailure(queue: queue.name, job: view, attempt: attempt, error: error, retryIn: retryIn)
     }
 
     private func giveUp(_ error: String) async throws(Failure) {
@@ -140,7 +142,7 @@ struct TakenJob: Sendable {
 
 extension Failure.Code {
     /// Whether the cluster would refuse the same operation again.
-    fileprivate var isFinal: Bool {
+    var isFinal: Bool {
         switch self {
         case .busy, .noLeader, .diskFull, .outcomeUnknown, .sessionExpired, .sessionWindowFull: false
         default: true

@@ -4,8 +4,11 @@ import ZeroMQ
 
 /// Lets workers finish their current jobs after a SIGTERM, unless the program handles or ignores that signal itself.
 ///
-/// The signal takes its usual effect when the last worker has ended. A second one takes it at once.
+/// When the last worker has returned, the program has some seconds to clean up. The signal takes its usual effect after these, or if the program starts
+/// another worker. A second signal takes it at once.
 enum TerminationSignal {
+    private static let cleaningSeconds: UInt32 = 10
+
     private struct State {
         var stops: [Int: @Sendable () -> Void] = [:]
         var lastNumber = 0
@@ -41,6 +44,7 @@ enum TerminationSignal {
     /// - Returns: the number for `remove`.
     static func add(_ stop: @escaping @Sendable () -> Void) -> Int {
         let (number, hasCome) = state.withLock { state in
+            if state.hasCome, state.stops.isEmpty { terminate() }
             state.lastNumber += 1
             state.stops[state.lastNumber] = stop
             if !state.hasCome, present == 0 {
@@ -58,7 +62,17 @@ enum TerminationSignal {
     static func remove(_ number: Int) {
         state.withLock { state in
             state.stops[number] = nil
-            if state.stops.isEmpty { giveBack(hasCome: state.hasCome) }
+            guard state.stops.isEmpty else { return }
+            removeHandler()
+            guard state.hasCome else { return }
+            do {
+                _ = try startThread(named: "termination") {
+                    sleep(cleaningSeconds)
+                    terminate()
+                }
+            } catch {
+                terminate()
+            }
         }
     }
 
@@ -67,17 +81,18 @@ enum TerminationSignal {
         let stops = state.withLock { state in
             state.hasCome = true
             // Since the signal came, a worker may have set the handler again, or the last one may have ended.
-            giveBack(hasCome: state.stops.isEmpty)
+            removeHandler()
+            if state.stops.isEmpty { terminate() }
             return Array(state.stops.values)
         }
         for stop in stops { stop() }
     }
 
-    /// Removes the handler.
-    /// - Parameter hasCome: whether a signal takes its usual effect now.
-    private static func giveBack(hasCome: Bool) {
+    private static func removeHandler() {
         if present == unsafeBitCast(handler, to: Int.self) { signal(SIGTERM, SIG_DFL) }
-        guard hasCome else { return }
+    }
+
+    private static func terminate() {
         // The kernel drops the signal for the first process of a container.
         if getpid() == 1, present == 0 { _exit(128 + SIGTERM) }
         kill(getpid(), SIGTERM)

@@ -144,6 +144,14 @@ public enum Query: Equatable, Sendable {
     case held(space: String, before: TupleID)
     /// Hidden tuples, ascending by id: taken ones that may return, and those that were written to appear later. For those who may read them.
     case hidden(space: String, after: TupleID?, limit: Int)
+    /// How many tuples of a space are visible, reserved and held. For those who may read all of them.
+    case counts(space: String)
+    /// The tuple with this id. The reply is `found` if it is visible, and `hidden` if it is not.
+    case locate(space: String, id: TupleID)
+    /// The reserved or delayed tuples that appear first, in that order.
+    case nextToAppear(space: String, limit: Int)
+    /// The tuples that sessions hold, ascending by id.
+    case heldBySessions(space: String, limit: Int)
 }
 
 public struct Page: Hashable, Sendable {
@@ -215,6 +223,7 @@ public indirect enum Reply: Equatable, Sendable {
     case tokens([TokenRecord], more: Bool)
     case memory(MemoryReport)
     case hidden([HiddenTuple], more: Bool)
+    case counts(SpaceCounts)
     case failed(Failure)
 }
 

@@ -27,8 +27,8 @@ extension Failure {
         Failure(.malformed, "A lease of \(milliseconds) ms exceeds the limit of \(Limits.leaseMilliseconds) ms.")
     }
 
-    static func delayTooLong(_ milliseconds: UInt64) -> Failure {
-        Failure(.malformed, "A tuple is hidden for at most \(Limits.leaseMilliseconds) ms, and not \(milliseconds) ms.")
+    static func delayTooLong(_ milliseconds: UInt64, limit: UInt64 = Limits.leaseMilliseconds) -> Failure {
+        Failure(.malformed, "A tuple is hidden for at most \(limit) ms, and not \(milliseconds) ms.")
     }
 
     static func reservationTooLong(_ milliseconds: UInt64) -> Failure {

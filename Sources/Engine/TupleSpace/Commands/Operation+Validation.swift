@@ -117,8 +117,9 @@ extension Query {
             guard (1...Limits.pageTuples).contains(limit) else { throw .pageLimit(limit) }
         case .policy(let space): if !space.isEmpty { try SpaceName.validate(space) }
         case .memory(let users): guard users.count <= Limits.pageTuples else { throw .pageLimit(users.count) }
-        case .held(let space, _): try SpaceName.validate(space)
-        case .hidden(let space, _, let limit):
+        case .held(let space, _), .counts(let space), .locate(let space, _): try SpaceName.validate(space)
+        case .hidden(let space, _, let limit), .nextToAppear(let space, let limit),
+            .heldBySessions(let space, let limit):
             try SpaceName.validate(space)
             guard (1...Limits.pageTuples).contains(limit) else { throw .pageLimit(limit) }
         }

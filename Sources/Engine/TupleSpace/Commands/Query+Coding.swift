@@ -11,6 +11,10 @@ enum QueryCode {
     static let memory: UInt8 = 8
     static let held: UInt8 = 7
     static let hidden: UInt8 = 9
+    static let counts: UInt8 = 10
+    static let locate: UInt8 = 11
+    static let nextToAppear: UInt8 = 12
+    static let heldBySessions: UInt8 = 13
 }
 
 extension Query {
@@ -53,6 +57,21 @@ extension Query {
             writer.write(space)
             writer.write(after?.rawValue ?? 0)
             writer.writeVarint(UInt64(max(0, limit)))
+        case .counts(let space):
+            writer.write(QueryCode.counts)
+            writer.write(space)
+        case .locate(let space, let id):
+            writer.write(QueryCode.locate)
+            writer.write(space)
+            writer.write(id.rawValue)
+        case .nextToAppear(let space, let limit):
+            writer.write(QueryCode.nextToAppear)
+            writer.write(space)
+            writer.writeVarint(UInt64(max(0, limit)))
+        case .heldBySessions(let space, let limit):
+            writer.write(QueryCode.heldBySessions)
+            writer.write(space)
+            writer.writeVarint(UInt64(max(0, limit)))
         }
     }
 
@@ -87,6 +106,13 @@ extension Query {
             let space = try reader.readString("space")
             let after = try reader.readUInt64("tuple id")
             self = .hidden(space: space, after: after == 0 ? nil : TupleID(after), limit: try Self.limit(&reader))
+        case QueryCode.counts: self = .counts(space: try reader.readString("space"))
+        case QueryCode.locate:
+            self = .locate(space: try reader.readString("space"), id: TupleID(try reader.readUInt64("tuple id")))
+        case QueryCode.nextToAppear:
+            self = .nextToAppear(space: try reader.readString("space"), limit: try Self.limit(&reader))
+        case QueryCode.heldBySessions:
+            self = .heldBySessions(space: try reader.readString("space"), limit: try Self.limit(&reader))
         default: throw MalformedBytes("unknown query", at: start)
         }
     }

@@ -17,6 +17,7 @@ enum ReplyCode {
     static let noneSoFar: UInt8 = 12
     static let memory: UInt8 = 13
     static let hidden: UInt8 = 14
+    static let counts: UInt8 = 15
 }
 
 extension Reply {
@@ -85,6 +86,9 @@ extension Reply {
             writer.write(more)
             writer.writeVarint(UInt64(tuples.count))
             for tuple in tuples { tuple.encode(into: &writer) }
+        case .counts(let counts):
+            writer.write(ReplyCode.counts)
+            counts.encode(into: &writer)
         case .failed(let failure):
             writer.write(ReplyCode.failed)
             failure.encode(into: &writer)
@@ -146,6 +150,7 @@ extension Reply {
                 tuples.append(try HiddenTuple(from: &reader))
             }
             return .hidden(tuples, more: more)
+        case ReplyCode.counts: return .counts(try SpaceCounts(from: &reader))
         case ReplyCode.policy: return .policy(try reader.readBool("policy") ? try Policy(from: &reader) : nil)
         case ReplyCode.tokens:
             let more = try reader.readBool("more")

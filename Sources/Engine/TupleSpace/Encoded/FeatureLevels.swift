@@ -23,8 +23,11 @@ public enum FeatureLevels {
     /// Transactions can hold the tuple that their guard finds, write tuples that appear later, and add numbers. Released tuples can return later.
     public static let queues: UInt32 = 8
 
+    /// Only memory limits the number of reserved and delayed tuples, and a tuple can be delayed until a time that is years ahead.
+    public static let manyReservations: UInt32 = 9
+
     /// The highest level that any feature needs.
-    public static let highest: UInt32 = 8
+    public static let highest: UInt32 = 9
 
     /// - Parameter command: a command with its header, as it is sent to the leader. It may be malformed.
     /// - Returns: 0 for commands that the first release supports. A new cluster takes these, too, although it begins at level 1.

@@ -121,16 +121,15 @@ extension StateMachine {
     mutating func clear(_ user: String, _ command: CommandView) -> Outcome {
         guard command.who.isAdmin else { return .failed(.notAdmin) }
         let owner = CallerCounts.key(Array(user.utf8))
-        let reserved = Dictionary(
-            uniqueKeysWithValues: reservations.ids.compactMap { id in reservations[id].map { ($0.tuple, id) } })
-        var found: [UInt64] = []
+        var found: [(id: UInt64, reservation: UInt64?)] = []
         tuples.records.forEach { record in
-            let isMeant = record.owner == owner && rights.policies[record.label] == nil
-            if isMeant, !record.isHeld || reserved[record.id] != nil { found.append(record.id) }
+            guard record.owner == owner, rights.policies[record.label] == nil else { return true }
+            let reservation = record.isHeld ? reservations.id(ofTuple: record.id, in: record.label) : nil
+            if !record.isHeld || reservation != nil { found.append((record.id, reservation)) }
             return found.count < Limits.clearedTuples
         }
-        for id in found {
-            if let reservation = reserved[id] { reservations.remove(reservation) }
+        for (id, reservation) in found {
+            if let reservation { reservations.remove(reservation) }
             _ = takeOut(id, caller: command.caller)
         }
         var reply = ByteWriter()

@@ -1,6 +1,6 @@
 import ByteCoding
 
-// Quotas for the tables that all users share: sessions, spaces, idempotency keys, reservations, waiting takes and last wills.
+// Quotas for the tables that all users share: sessions, spaces, idempotency keys, waiting takes and last wills.
 //
 // If there are policies, no user may have more of a table than remains free for all others. So a single user gets at most half, and the next one
 // still finds room. The last places are reserved for the servers and for operators, without whom nobody could post or clean up.
@@ -29,8 +29,10 @@ extension StateMachine {
             .tooManySessions)
     }
 
+    /// Each reservation has a tuple, which counts against its owner's memory. So only low feature levels limit their number.
     func refusalToReserve(_ caller: Caller, _ more: Int = 1) -> Failure? {
-        refusal(
+        guard featureLevel < FeatureLevels.manyReservations else { return nil }
+        return refusal(
             for: caller, wanting: more, having: reservations.shares[CallerCounts.key(caller.name)],
             of: reservations.count,
             limit: Limits.reservations, .tooManyReservations)

@@ -28,15 +28,12 @@ extension StateBuild {
         let end = try reader.readUInt64("end of a reservation")
         let caller = try reader.readPrefixed("caller")
         try Self.requireAscending(id, behind: &last.reservation, upTo: machine.lastTupleID, at: start)
-        guard UTF8Check.isValid(caller), machine.reservations.count < Limits.reservations + Limits.placesKept
-        else {
-            throw MalformedBytes("caller or number of reservations", at: start)
-        }
+        guard UTF8Check.isValid(caller) else { throw MalformedBytes("caller of a reservation", at: start) }
         guard machine.tuples.isHeld(tuple), held.insert(tuple).inserted else {
             throw MalformedBytes("reserved tuple", at: start)
         }
         let forgets = machine.mutations.contains(.snapshotsForgetReservations)
-        machine.reservations.insert(id, .init(tuple: tuple, end: forgets ? .max : end, caller: [UInt8](caller)))
+        machine.insertReservation(id, of: tuple, until: forgets ? .max : end, caller: caller)
     }
 
     mutating func readFailureTuples(_ reader: inout ByteReader) throws(MalformedBytes) {

@@ -1,4 +1,4 @@
-/// Tuples that are reserved until a certain time, independent of any session.
+/// Tuples that are reserved until a certain time, independent of any session. Delayed tuples are among them, so there may be millions.
 struct ReservationTable: Sendable {
     struct Reservation: Sendable {
         /// The tuple's id.
@@ -7,31 +7,83 @@ struct ReservationTable: Sendable {
         var end: UInt64
         /// The name of the user who made the reservation, in UTF-8. If it is empty, anybody who knows the reservation's number can use it.
         var caller: [UInt8]
+        var shape = Shape(space: 0, fields: 0)
     }
 
-    private var reservations: [UInt64: Reservation] = [:]
+    /// A tuple's space, and its number of fields.
+    struct Shape: Hashable, Sendable {
+        var space: UInt16
+        var fields: UInt8
+    }
+
+    /// An entry of an index that orders the reservations of each space by a key.
+    private struct Entry: Comparable, BitwiseCopyable, Sendable {
+        var space: UInt16
+        var key: UInt64
+        var id: UInt64
+
+        static func < (a: Self, b: Self) -> Bool { (a.space, a.key, a.id) < (b.space, b.key, b.id) }
+    }
+
+    private static let shardCount = 251
+
+    /// Sharded by id, so that neither growth nor a snapshot makes the replica thread copy all reservations at once.
+    private var shards = [[UInt64: Reservation]](repeating: [:], count: shardCount)
     private var ends = OrderedChunks<Deadline>()
+    private var byTuple = OrderedChunks<Entry>()
+    private var byEnd = OrderedChunks<Entry>()
+    private var counts: [Shape: Int] = [:]
     private(set) var shares = CallerCounts()
 
-    var count: Int { reservations.count }
+    var count: Int { ends.count }
     /// The earliest end.
     var first: Deadline? { ends.first }
-    var ids: [UInt64] { reservations.keys.sorted() }
+    var ids: [UInt64] { shards.flatMap(\.keys).sorted() }
 
-    subscript(id: UInt64) -> Reservation? { reservations[id] }
+    subscript(id: UInt64) -> Reservation? { shards[Self.shard(id)][id] }
+
+    func count(of shape: Shape) -> Int { counts[shape] ?? 0 }
+
+    /// The id of a tuple's reservation; nil if it has none.
+    func id(ofTuple tuple: UInt64, in space: UInt16) -> UInt64? {
+        var found: UInt64?
+        let (lower, upper) = (Entry(space: space, key: tuple, id: 0), Entry(space: space, key: tuple, id: .max))
+        byTuple.forEach(above: lower, below: upper) { entry in
+            found = entry.id
+            return false
+        }
+        return found
+    }
+
+    /// Calls `visit` with the ids of a space's reservations, ascending by their tuples' ids, until it returns false.
+    func forEach(in space: UInt16, afterTuple tuple: UInt64, _ visit: (UInt64) -> Bool) {
+        byTuple.forEach(above: Entry(space: space, key: tuple, id: .max), below: Self.last(space)) { visit($0.id) }
+    }
+
+    /// Calls `visit` with the ids of a space's reservations, the earliest end first, until it returns false.
+    func forEachByEnd(in space: UInt16, _ visit: (UInt64) -> Bool) {
+        byEnd.forEach(above: Entry(space: space, key: 0, id: 0), below: Self.last(space)) { visit($0.id) }
+    }
 
     /// - Precondition: no reservation has that id.
     mutating func insert(_ id: UInt64, _ reservation: Reservation) {
-        reservations[id] = reservation
+        shards[Self.shard(id)][id] = reservation
         shares.add(1, to: CallerCounts.key(reservation.caller))
+        counts[reservation.shape, default: 0] += 1
         ends.insert(Deadline(time: reservation.end, id: id))
+        byTuple.insert(Entry(space: reservation.shape.space, key: reservation.tuple, id: id))
+        byEnd.insert(Entry(space: reservation.shape.space, key: reservation.end, id: id))
     }
 
     @discardableResult
     mutating func remove(_ id: UInt64) -> Reservation? {
-        guard let reservation = reservations.removeValue(forKey: id) else { return nil }
+        guard let reservation = shards[Self.shard(id)].removeValue(forKey: id) else { return nil }
         shares.remove(1, from: CallerCounts.key(reservation.caller))
+        let left = count(of: reservation.shape) - 1
+        counts[reservation.shape] = left > 0 ? left : nil
         ends.remove(Deadline(time: reservation.end, id: id))
+        byTuple.remove(Entry(space: reservation.shape.space, key: reservation.tuple, id: id))
+        byEnd.remove(Entry(space: reservation.shape.space, key: reservation.end, id: id))
         return reservation
     }
 
@@ -40,4 +92,8 @@ struct ReservationTable: Sendable {
         reservation.end = end
         insert(id, reservation)
     }
+
+    private static func shard(_ id: UInt64) -> Int { Int(id % UInt64(shardCount)) }
+
+    private static func last(_ space: UInt16) -> Entry { Entry(space: space, key: .max, id: .max) }
 }

@@ -193,6 +193,15 @@ struct TupleTable: Sendable {
         (1...Limits.fieldsPerTuple).reduce(0) { $0 + index.count(space: space, arity: $1) }
     }
 
+    func count(inSpace space: UInt16, fields: Int) -> Int { index.count(space: space, arity: fields) }
+
+    /// - Returns: nil if there is no such tuple.
+    func shape(of id: UInt64) -> ReservationTable.Shape? {
+        guard let place = records.place(of: id) else { return nil }
+        let fields = records.withBytes(place) { EncodedTuple.arity($0) }
+        return .init(space: records.label(place), fields: UInt8(truncatingIfNeeded: fields))
+    }
+
     /// Calls `body` with the space's name and the tuple's bytes; nil if there is no such tuple.
     func with<Result>(
         _ id: UInt64, _ body: (_ space: UnsafeRawBufferPointer, _ tuple: UnsafeRawBufferPointer) -> Result

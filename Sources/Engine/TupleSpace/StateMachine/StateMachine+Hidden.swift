@@ -1,49 +1,119 @@
 import ByteCoding
 
-/// Tuples that are in a space but that no query finds: a session or a reservation holds them. Tuples that appear later have a reservation, too.
+/// The hidden tuples that a query lists, and their order.
+enum HiddenSelection {
+    /// Ascending by id.
+    case all(after: UInt64)
+    /// Reserved and delayed tuples, the earliest end first.
+    case nextToAppear
+    /// Ascending by id.
+    case heldBySessions
+}
+
+/// Tuples that are in a space but that no template finds: a session or a reservation holds them. Delayed tuples have a reservation, too.
+///
+/// These queries run on the replica thread, so their time must not grow with the number of reservations.
 extension StateMachine {
-    /// A page of the hidden tuples that the caller may read, ascending by id.
-    func hidden(in space: String, after: TupleID?, limit: Int, for caller: Caller) -> Reply {
+    /// A page of the hidden tuples that the caller may read.
+    func hidden(in space: String, _ selection: HiddenSelection, limit: Int, for caller: Caller) -> Reply {
         guard (1...Limits.pageTuples).contains(limit) else { return .failed(.pageLimit(limit)) }
-        guard SpaceName.isValid(space) else { return .failed(.invalidSpace) }
-        let name = Array(space.utf8)
-        let permission = name.withUnsafeBytes { self.permission(.read, in: $0, for: caller) }
+        let (permission, number) = access(to: space, for: caller)
         if let failure = permission.failure { return .failed(failure) }
-        guard let number = name.withUnsafeBytes(tuples.spaces.number(of:)) else { return .hidden([], more: false) }
+        guard let number else { return .hidden([], more: false) }
         var page: [HiddenTuple] = []
-        var bytes = 0
-        for holder in holders(in: number, after: after?.rawValue ?? 0) {
+        var (bytes, misses, more) = (0, 0, false)
+        forEachHolder(in: number, selection) { holder in
             let found = tuples.with(holder.tuple) { _, tuple -> HiddenTuple? in
                 guard allows(permission, tuple, for: caller) else { return nil }
                 bytes += tuple.count
                 return holder.describe(tuple, at: leaseTime)
             }
-            guard let hidden = found ?? nil else { continue }
-            guard page.count < limit, page.isEmpty || bytes <= Limits.pageBytes else {
-                return .hidden(page, more: true)
+            guard let hidden = found ?? nil else {
+                misses += 1
+                more = misses > tuples.examinedCandidates
+                return !more
             }
-            page.append(hidden)
+            more = page.count == limit || !page.isEmpty && bytes > Limits.pageBytes
+            if !more { page.append(hidden) }
+            return !more
         }
-        return .hidden(page, more: false)
+        return more && page.isEmpty ? .failed(.templateTooBroad) : .hidden(page, more: more)
     }
 
-    /// The holders of a space's hidden tuples, ascending by the tuple's id.
-    private func holders(in space: UInt16, after first: UInt64) -> [Holder] {
+    func locate(_ id: TupleID, in space: String, for caller: Caller) -> Reply {
+        let (permission, number) = access(to: space, for: caller)
+        if let failure = permission.failure { return .failed(failure) }
+        guard let number, tuples.shape(of: id.rawValue)?.space == number else { return .noMatch }
+        let holder =
+            reservations.id(ofTuple: id.rawValue, in: number).flatMap(holder(ofReservation:))
+            ?? (tuples.isHeld(id.rawValue) ? sessionHolders(in: number).first { $0.tuple == id.rawValue } : nil)
+        let found = tuples.with(id.rawValue) { _, tuple -> HiddenTuple? in
+            guard allows(permission, tuple, for: caller) else { return nil }
+            return (holder ?? Holder(tuple: id.rawValue, caller: [])).describe(tuple, at: leaseTime)
+        }
+        guard let tuple = found ?? nil else { return .noMatch }
+        return holder == nil ? .found(tuple.stored, position: lastPosition) : .hidden([tuple], more: false)
+    }
+
+    func counts(of space: String, for caller: Caller) -> Reply {
+        let (permission, number) = access(to: space, for: caller)
+        if let failure = permission.failure { return .failed(failure) }
+        guard permission.isEverything else {
+            return .failed(Failure(.notAllowed, "Counting needs the right to read all tuples of the space."))
+        }
+        guard let number else { return .counts(SpaceCounts()) }
+        var counts = SpaceCounts(held: UInt64(tuples.spaces.sizes[Int(number)]))
+        for fields in 1...Limits.fieldsPerTuple {
+            let visible = UInt64(tuples.count(inSpace: number, fields: fields))
+            let reserved = UInt64(reservations.count(of: .init(space: number, fields: UInt8(fields))))
+            guard visible + reserved > 0 else { continue }
+            counts.groups.append(.init(fields: fields, visible: visible, reserved: reserved))
+            counts.held -= min(counts.held, visible + reserved)
+        }
+        return .counts(counts)
+    }
+
+    /// - Returns: what the caller may read, and the space's number if it exists.
+    private func access(to space: String, for caller: Caller) -> (Permission, UInt16?) {
+        guard SpaceName.isValid(space) else { return (Permission(failure: .invalidSpace), nil) }
+        return Array(space.utf8).withUnsafeBytes {
+            (permission(.read, in: $0, for: caller), tuples.spaces.number(of: $0))
+        }
+    }
+
+    /// Calls `visit` with the selected holders, in their order, until it returns false.
+    private func forEachHolder(in space: UInt16, _ selection: HiddenSelection, _ visit: (Holder) -> Bool) {
+        switch selection {
+        case .nextToAppear: reservations.forEachByEnd(in: space) { holder(ofReservation: $0).map(visit) ?? true }
+        case .heldBySessions: _ = sessionHolders(in: space).allSatisfy(visit)
+        case .all(let after):
+            var held = sessionHolders(in: space).drop { $0.tuple <= after }
+            var goesOn = true
+            reservations.forEach(in: space, afterTuple: after) { id in
+                guard let reserved = holder(ofReservation: id) else { return true }
+                while goesOn, let first = held.first, first.tuple < reserved.tuple {
+                    goesOn = visit(held.removeFirst())
+                }
+                goesOn = goesOn && visit(reserved)
+                return goesOn
+            }
+            if goesOn { _ = held.allSatisfy(visit) }
+        }
+    }
+
+    private func holder(ofReservation id: UInt64) -> Holder? {
+        reservations[id].map { Holder(tuple: $0.tuple, caller: $0.caller, reservation: id, end: $0.end) }
+    }
+
+    /// Ascending by the tuple's id.
+    private func sessionHolders(in space: UInt16) -> [Holder] {
+        guard tuples.heldCount > reservations.count else { return [] }
         var found: [Holder] = []
-        func add(_ holder: Holder) {
-            guard holder.tuple > first, let place = tuples.records.place(of: holder.tuple),
-                tuples.records.label(place) == space
-            else { return }
-            found.append(holder)
-        }
-        for id in reservations.ids {
-            guard let reservation = reservations[id] else { continue }
-            add(Holder(tuple: reservation.tuple, caller: reservation.caller, reservation: id, end: reservation.end))
-        }
         for id in table.ids {
             guard let slot = table.slot(of: id) else { continue }
             for command in table[slot].window {
-                if let tuple = command.outcome.heldTuple { add(Holder(tuple: tuple, caller: table[slot].caller)) }
+                guard let tuple = command.outcome.heldTuple, tuples.shape(of: tuple)?.space == space else { continue }
+                found.append(Holder(tuple: tuple, caller: table[slot].caller))
             }
         }
         return found.sorted { $0.tuple < $1.tuple }

@@ -47,8 +47,10 @@ extension StateMachine {
         case .held(let space, let id):
             guard tuples.heldCount == 0 || tuples.count <= limit else { return false }
             countHeld(in: space, before: id, for: caller).encode(into: &reply)
-        case .hidden(let space, let after, let page):
-            hidden(in: space, after: after, limit: page, for: caller).encode(into: &reply)
+        case .hidden(let space, let selection, let page):
+            hidden(in: space, selection, limit: page, for: caller).encode(into: &reply)
+        case .counts(let space): counts(of: space, for: caller).encode(into: &reply)
+        case .locate(let space, let id): locate(id, in: space, for: caller).encode(into: &reply)
         case .read, .readAll, .count:
             guard SpaceName.isValid(query.space) else {
                 Reply.failed(.invalidSpace).encode(into: &reply)
@@ -188,7 +190,9 @@ struct QueryView {
         case tokens(after: TokenDigest?, limit: Int)
         case memory(of: [String])
         case held(String, before: TupleID)
-        case hidden(String, after: TupleID?, limit: Int)
+        case hidden(String, HiddenSelection, limit: Int)
+        case counts(String)
+        case locate(String, TupleID)
     }
 
     var kind: Kind
@@ -230,7 +234,12 @@ struct QueryView {
         case .tokens(let after, let limit): return .tokens(after: after, limit: limit)
         case .memory(let users): return .memory(of: users)
         case .held(let space, let id): return .held(space, before: id)
-        case .hidden(let space, let after, let limit): return .hidden(space, after: after, limit: limit)
+        case .hidden(let space, let after, let limit):
+            return .hidden(space, .all(after: after?.rawValue ?? 0), limit: limit)
+        case .nextToAppear(let space, let limit): return .hidden(space, .nextToAppear, limit: limit)
+        case .heldBySessions(let space, let limit): return .hidden(space, .heldBySessions, limit: limit)
+        case .counts(let space): return .counts(space)
+        case .locate(let space, let id): return .locate(space, id)
         case .read, .readAll, .count: return nil
         }
     }

@@ -10,8 +10,15 @@ extension StateMachine {
         let id = tupleID(after: lastTupleID)
         lastTupleID = id
         note(.reserved, id)
-        reservations.insert(id, .init(tuple: tuple, end: reservationEnd(milliseconds), caller: [UInt8](caller)))
+        insertReservation(id, of: tuple, until: reservationEnd(milliseconds), caller: caller)
         return id
+    }
+
+    /// - Precondition: the tuple is in the table.
+    mutating func insertReservation(_ id: UInt64, of tuple: UInt64, until end: UInt64, caller: UnsafeRawBufferPointer) {
+        var reservation = ReservationTable.Reservation(tuple: tuple, end: end, caller: [UInt8](caller))
+        if let shape = tuples.shape(of: tuple) { reservation.shape = shape }
+        reservations.insert(id, reservation)
     }
 
     private func reservationEnd(_ milliseconds: UInt64) -> UInt64 {

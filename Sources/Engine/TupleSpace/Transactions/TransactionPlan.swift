@@ -162,12 +162,14 @@ private struct TransactionPlanner {
 
     /// The milliseconds for which to hide a tuple. Each hidden tuple needs a reservation.
     private mutating func delay(until appearance: Transaction.Appearance) throws(Stop) -> UInt64 {
-        let delay =
-            switch appearance {
-            case .after(let milliseconds): milliseconds
-            case .at(let milliseconds): milliseconds - min(milliseconds, machine.wallStamp)
-            }
-        guard delay <= Limits.leaseMilliseconds else { throw .failed(.delayTooLong(delay)) }
+        var (delay, limit) = (UInt64(0), Limits.leaseMilliseconds)
+        switch appearance {
+        case .after(let milliseconds): delay = milliseconds
+        case .at(let milliseconds):
+            delay = milliseconds - min(milliseconds, machine.wallStamp)
+            if machine.featureLevel >= FeatureLevels.manyReservations { limit = Limits.appearanceMilliseconds }
+        }
+        guard delay <= limit else { throw .failed(.delayTooLong(delay, limit: limit)) }
         guard delay > 0 else { return 0 }
         hidden += 1
         if let failure = machine.refusalToReserve(caller, hidden) { throw .failed(failure) }

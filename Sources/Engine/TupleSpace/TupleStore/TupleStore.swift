@@ -119,16 +119,6 @@ extension TupleStore {
         return (count, position)
     }
 
-    /// Tuples that are in the space but hidden, ascending by id: somebody holds them, or they were written to appear later.
-    public func hidden(
-        in space: String, after: TupleID? = nil, limit: Int = Limits.pageTuples
-    ) async throws(Failure) -> (tuples: [HiddenTuple], more: Bool, position: Position) {
-        let (reply, position) = try await ask(
-            .hidden(space: space, after: after, limit: limit), consistency: .linearizable)
-        guard case .hidden(let tuples, let more) = reply else { throw .unexpected(reply) }
-        return (tuples, more, position)
-    }
-
     /// Writes a tuple that is removed when its lease ends.
     /// - Parameter lease: milliseconds, at most `Limits.leaseMilliseconds`; nil for no end.
     public func write(

@@ -91,8 +91,7 @@ package struct SequentialSpace: SequentialObject {
             return .found(elements[place].tuple)
         case .query(.count(_, let template)), .query(.readAll(_, let template, _)):
             return .count(UInt64(visible.count { template.matches(elements[$0].tuple) }))
-        case .query(.spaces), .query(.policy), .query(.tokens), .query(.memory), .query(.held), .query(.hidden):
-            return .noMatch
+        case .query: return .noMatch
         }
     }
 
@@ -160,7 +159,7 @@ extension SequentialSpace.Output {
             }
             self = .statement(alternative: alternative, outputs.compactMap { $0 })
         case .failed(let failure) where failure.code == .statementFailed: self = .failed
-        case .failed, .noneSoFar, .spaces, .policy, .tokens, .memory, .hidden: return nil
+        case .failed, .noneSoFar, .spaces, .policy, .tokens, .memory, .hidden, .counts: return nil
         }
     }
 }

@@ -59,7 +59,10 @@ extension Query {
         case .policy(let space): "ask for the policy of \(space)"
         case .tokens: "list tokens"
         case .memory(let users): "ask for the memory of \(users.count) users"
-        case .hidden(let space, _, _): "list what is hidden of \(space)"
+        case .hidden(let space, _, _), .nextToAppear(let space, _), .heldBySessions(let space, _):
+            "list what is hidden of \(space)"
+        case .counts(let space): "count all of \(space)"
+        case .locate(let space, let id): "locate \(id) in \(space)"
         case .held(let space, let id): "count what is held of \(space) before \(id)"
         case .readAll(let space, let template, _): "read all \(template.words) in \(space)"
         }
@@ -102,6 +105,7 @@ extension Reply {
         case .policy(let policy): policy == nil ? "no policy" : "a policy"
         case .tokens(let tokens, _): "\(tokens.count) tokens"
         case .hidden(let tuples, _): "\(tuples.count) hidden tuples"
+        case .counts(let counts): "counts of \(counts.groups.count) groups"
         case .memory(let report): "\(report.total) of \(report.limit) bytes of memory"
         case .failed(let failure): "\(failure.code): \(failure.message)"
         }

@@ -29,7 +29,7 @@ extension WebPages {
                     let say = Self.language(context)
                     let id = pattern.hasPrefix(":id") ? UInt64(context.parameter("id")) ?? 0 : 0
                     do {
-                        if let told = try await change(actions(queue, user), TupleID(id), say) { return told }
+                        if let told = try await change(await actions(queue, user), TupleID(id), say) { return told }
                     } catch let failure as Failure where failure.code == .notAllowed {
                         throw APIError(.unprocessableContent, "invalid", failure.message)
                     }
@@ -67,10 +67,16 @@ extension WebPages {
         on(":id/delete") { actions, id, say in try await actions.delete(id) ? say("Job deleted.") : nil }
     }
 
-    private func actions(_ queue: String, _ user: SignedInUser) -> QueueActions {
-        QueueActions(
-            queue, of: microblog.database.store.acting(as: .user(user.name.text)),
-            reservations: microblog.database.store.acting(as: .operator))
+    /// Acts in the admin's own name, or else with the role `admin`, to which a queue of programs is open.
+    private func actions(_ queue: String, _ user: SignedInUser) async -> QueueActions {
+        let admin = microblog.database.store.acting(as: .operator)
+        let own = microblog.database.store.acting(as: .user(user.name.text))
+        let mayRead = (try? await own.count(Template([.any]), in: QueueSpaces(queue).jobs, consistency: .local)) != nil
+        return QueueActions(queue, of: mayRead ? own : admin, reservations: admin)
+    }
+
+    private func isOpenToMembers(_ queue: String) async throws(Failure) -> Bool {
+        try await QueueActions(queue, of: microblog.database.store.acting(as: .operator)).isOpenToMembers()
     }
 
     private func queuesPage(
@@ -87,7 +93,7 @@ extension WebPages {
             for name in try await QueueActions.names(in: microblog.database.store.acting(as: .operator)) {
                 // Leave out queues that the admin may not read.
                 guard let overview = try? await actions(name, user).overview() else { continue }
-                view.queues.append(QueuesView.Row(overview, say))
+                view.queues.append(QueuesView.Row(overview, isOpen: try await isOpenToMembers(name), say))
             }
             view.hasQueues = !view.queues.isEmpty
         }
@@ -97,26 +103,35 @@ extension WebPages {
     private func jobs(
         _ queue: String, _ path: String, _ user: SignedInUser, _ say: Language
     ) async throws(Failure) -> QueuesView.Queue {
-        let actions = actions(queue, user)
-        let (overview, hidden) = (try await actions.overview(), try await actions.hiddenJobs())
+        let actions = await actions(queue, user)
+        let overview = try await actions.overview()
+        let (running, later) = (
+            try await actions.running(limit: Self.shownJobs), try await actions.delayed(limit: Self.shownJobs)
+        )
         let waiting = try await actions.waiting(limit: Self.shownJobs)
-        let failed = try await actions.failed().reversed()
+        var failed: [QueuesView.Job] = []
+        for job in try await actions.failed(Page(limit: Self.shownJobs, order: .newest)) {
+            let traceback = try await actions.traceback(of: job.id)
+            failed.append(
+                .init(
+                    id: job.id.description, text: String(job.text.prefix(500)), state: job.error,
+                    traceback: traceback.isEmpty ? nil : traceback))
+        }
+        let isOpen = try await isOpenToMembers(queue)
         func job(_ job: ListedJob, _ state: String) -> QueuesView.Job {
             .init(id: job.id.description, text: String(job.text.prefix(500)), state: state)
         }
         return QueuesView.Queue(
             path: path, isPaused: overview.isPaused,
-            running: hidden.filter { $0.worker != nil }.prefix(Self.shownJobs).map { one in
+            running: running.map { one in
                 job(one, [one.worker ?? "", one.progress].filter { !$0.isEmpty }.joined(separator: ": "))
             },
-            failed: failed.prefix(Self.shownJobs).map {
-                .init(id: $0.id.description, text: String($0.text.prefix(500)), state: $0.error)
-            },
+            failed: failed,
             waiting: waiting.map { job($0, $0.priority == .normal ? "" : QueuesView.word($0.priority, say)) },
-            later: hidden.filter { $0.worker == nil }.prefix(Self.shownJobs).map { one in
+            later: later.map { one in
                 job(one, say.span(one.secondsLeft ?? 0))
             },
-            counts: QueuesView.Row(overview, say))
+            counts: QueuesView.Row(overview, isOpen: isOpen, say))
     }
 }
 
@@ -130,8 +145,11 @@ struct QueuesView: FramedView {
         var failed: String
         var hasFailed: Bool
         var isPaused: Bool
+        /// Whether every member of the site can use the queue.
+        var isOpen: Bool
 
-        init(_ queue: QueueOverview, _ say: Language) {
+        init(_ queue: QueueOverview, isOpen: Bool, _ say: Language) {
+            self.isOpen = isOpen
             name = queue.name
             url = PagePath.component(queue.name).map { "\(AdminPage.queues.rawValue)/\($0)" }
             waiting = say.number(Int(clamping: queue.waiting))
@@ -146,6 +164,7 @@ struct QueuesView: FramedView {
         var text: String
         /// The job's worker, the time until it is due, or its error.
         var state: String
+        var traceback: String?
     }
 
     struct Queue: Sendable {

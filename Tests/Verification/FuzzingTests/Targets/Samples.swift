@@ -153,13 +153,15 @@ enum Samples {
         .readAll(
             space: "s", template: templates[1],
             page: Page(limit: 10, order: .newest, after: TupleID(1), before: TupleID(1 << 40))),
-        .memory(of: ["ann", "ben"]),
+        .memory(of: ["ann", "ben"]), .hidden(space: "s", after: nil, limit: 5), .counts(space: "s"),
+        .locate(space: "s", id: TupleID(5)), .nextToAppear(space: "s", limit: 5), .heldBySessions(space: "s", limit: 5),
     ]
     static let failure = Failure(.busy, "Too much at once.")
     static let position = Position(index: 9, ordinal: 1)
     static let replies: [Reply] = [
         .statement(alternative: 1, results: [.done, .written(id: TupleID(5), position: position)]),
         .done, .written(id: TupleID(5), position: position), .noMatch, .count(12), .failed(failure),
+        .counts(SpaceCounts(groups: [.init(fields: 2, visible: 3, reserved: 4)], held: 1)),
         .noneSoFar(TupleID(5)), .memory(MemoryReport(limit: 9, total: 5, users: [4, 0])),
         .found(StoredTuple(id: TupleID(5), tuple: tuples[1]), position: position),
         .tuples(

@@ -45,6 +45,7 @@ extension FuzzTarget {
             "reply",
             decoders: [
                 "TupleSpace.Reply.init(from:)", "TupleSpace.Failure.init(from:)", "TupleSpace.Position.init(from:)",
+                "TupleSpace.SpaceCounts.init(from:)",
             ],
             seeds: { Samples.replies.map { encoded($0) { $0.encode(into: &$1) } } }
         ) { bytes, tamper in

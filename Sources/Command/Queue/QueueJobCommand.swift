@@ -1,0 +1,49 @@
+import ArgumentParser
+import Foundation
+import Queues
+import StarlingClient
+import TupleJSON
+import TupleSpace
+
+struct QueueJobCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "job", abstract: "Show a job's state, attempts and times, and its last error with the traceback.",
+        discussion: "  starling queue job photos 116293881190580224")
+
+    @OptionGroup var connection: ConnectionOptions
+    @OptionGroup var queue: QueueName
+    @Argument(help: "The job's id, as starling queue add or starling queue show prints it.")
+    var id: UInt64
+    @Flag(help: "Print JSON.")
+    var json = false
+
+    func run() async throws {
+        let state = try await QueueAccess.use(connection) { access in
+            try await access.actions(queue.name).state(of: TupleID(id))
+        }
+        guard state.status != .unknown else {
+            throw CLIError(
+                .notFound,
+                "there is no job \(id) in \(queue.name): it was deleted or retried, or its result has expired")
+        }
+        let all: [(name: String, text: String?)] = [
+            ("job", state.job), ("added", state.addedAt?.ISO8601Format()), ("due", state.dueAt?.ISO8601Format()),
+            ("started", state.startedAt?.ISO8601Format()), ("finished", state.finishedAt?.ISO8601Format()),
+            ("worker", state.worker), ("progress", state.progress), ("result", state.result), ("error", state.error),
+        ]
+        let facts: [(name: String, text: String)] = all.compactMap { fact in fact.text.map { (fact.name, $0) } }
+        if json {
+            var members: [JSON.Member] = [
+                .init("id", .string(String(id))), .init("state", .string(state.status.rawValue)),
+                .init("attempts", .count(state.attempts)),
+            ]
+            members += facts.map { .init($0.name, .string($0.text)) }
+            if let traceback = state.traceback { members.append(.init("traceback", .string(traceback))) }
+            return Terminal.json(.object(members))
+        }
+        Terminal.line("state: \(state.status.rawValue)")
+        Terminal.line("attempts: \(state.attempts)")
+        for fact in facts { Terminal.line("\(fact.name): \(fact.text)") }
+        for line in (state.traceback ?? "").split(separator: "\n") { Terminal.line("  \(line)") }
+    }
+}

@@ -1,0 +1,99 @@
+import Foundation
+import TupleSpace
+
+/// Where a job stands.
+public struct JobState: Equatable, Sendable {
+    public enum Status: String, Sendable {
+        case waiting
+        /// The job has a delay, or waits for a retry.
+        case delayed
+        case running
+        case done
+        /// The job has used all its attempts.
+        case failed
+        /// There is no such job, or it was deleted or retried, or its result has expired.
+        case unknown
+    }
+
+    public var id: TupleID
+    public var status = Status.unknown
+    /// The job's text. It is nil once the job is done.
+    public var job: String?
+    /// The attempts so far, including a running or successful one.
+    public var attempts = 0
+    public var addedAt: Date?
+    /// When a delayed job can start.
+    public var dueAt: Date?
+    /// When the running attempt began.
+    public var startedAt: Date?
+    /// When the job was done, or failed.
+    public var finishedAt: Date?
+    /// The worker of a running job, and the progress that it has reported.
+    public var worker: String?
+    public var progress: String?
+    public var result: String?
+    /// The error of the last failed attempt, and where it occurred.
+    public var error: String?
+    public var traceback: String?
+}
+
+extension QueueActions {
+    public func state(of id: TupleID) async throws(Failure) -> JobState {
+        var state = JobState(id: id)
+        // A job ends in the same transaction that writes its result. So it is found in one place, if this one comes first.
+        let located = try await store.locate(id, in: spaces.jobs).tuple
+        if let located, case .job(let text, _)? = QueuedTuple(located.stored.tuple) {
+            state.job = text
+            try await describe(located, in: &state)
+        } else {
+            try await describeEnd(in: &state)
+        }
+        guard state.status != .unknown else { return state }
+        state.addedAt = Date(timeOf: id)
+        let last = try await FailedAttempt.last(of: id, in: spaces, of: store)
+        state.error = state.error ?? last?.error
+        state.traceback = last.flatMap { $0.traceback.isEmpty ? nil : $0.traceback }
+        state.attempts = (last?.number ?? 0) + (state.status == .running || state.status == .done ? 1 : 0)
+        if state.status == .failed { state.attempts = max(state.attempts, 1) }
+        return state
+    }
+
+    private func describe(_ located: LocatedTuple, in state: inout JobState) async throws(Failure) {
+        guard case .hidden(let hidden) = located else { return state.status = .waiting }
+        guard hidden.reservation == nil else {
+            state.dueAt = Date(timeIntervalSinceNow: Double(hidden.milliseconds) / 1_000)
+            return state.status = .delayed
+        }
+        state.status = .running
+        let id = Value.int(Int64(clamping: state.id.rawValue))
+        guard let record = try await record(of: id, texts: 3, in: spaces.running) else { return }
+        (state.startedAt, state.worker, state.progress) = (record.time, record.texts[0], record.texts[2])
+    }
+
+    private func describeEnd(in state: inout JobState) async throws(Failure) {
+        let id = Value.string(state.id.description)
+        if let result = try await record(of: id, texts: 1, in: spaces.results) {
+            (state.status, state.finishedAt, state.result) = (.done, result.time, result.texts[0])
+        } else if let failure = try await record(of: id, texts: 2, in: spaces.failed) {
+            (state.status, state.finishedAt) = (.failed, failure.time)
+            (state.job, state.error) = (failure.texts[0], failure.texts[1])
+        }
+    }
+
+    /// Reads the tuple that has the job's id and so many strings.
+    private func record(
+        of id: Value, texts count: Int, in space: String
+    ) async throws(Failure) -> (time: Date, texts: [String])? {
+        let template = Template([.literal(id)] + Array(repeating: .type(.string), count: count))
+        let found = try await store.read(template, from: space, timeout: .none, consistency: .linearizable)
+        guard let stored = found.tuple else { return nil }
+        let texts: [String] = stored.tuple.fields.dropFirst().map {
+            if case .string(let text) = $0 { text } else { "" }
+        }
+        return (Date(timeOf: stored.id), texts)
+    }
+}
+
+extension Date {
+    fileprivate init(timeOf id: TupleID) { self.init(timeIntervalSince1970: Double(id.milliseconds) / 1_000) }
+}

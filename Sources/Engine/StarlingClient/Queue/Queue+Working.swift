@@ -1,0 +1,46 @@
+import Logging
+import Queues
+import TupleSpace
+
+extension Queue {
+    /// Does the jobs of the queue until none has come for `timeout`. If a worker dies or is cut off, another one may do
+    /// its job again, but only one result is kept.
+    /// - Parameters:
+    ///   - timeout: how long to wait for another job before this function returns.
+    ///   - attempts: the number of failures after which a job is given up. Until then, a job whose function throws an error returns after 1, 2, 4 …
+    ///     seconds. The death of a worker counts as a failure. Nil means that this function throws the error, and the job returns.
+    ///   - concurrency: how many jobs to do at the same time.
+    ///   - limit: the time limit for an attempt. The function's task is cancelled after that.
+    ///   - keep: how long results are kept; nil means a week. The job's own options have a higher precedence.
+    ///   - backoff: the pauses before the first, second and later retries, for jobs that have none of their own. The last one repeats.
+    ///   - logger: gets a line for each failed attempt.
+    ///   - onFailure: is called after each failed attempt, for example to tell an error tracker.
+    ///   - function: returns the result of a job, which may be empty. If it throws ``PermanentError``, the job is not retried.
+    /// - Returns: the number of results.
+    @discardableResult
+    public func work(
+        timeout: Timeout = .forever, attempts: Int? = nil, concurrency: Int = 1, limit: Duration? = nil,
+        keep: Duration? = nil, backoff: [Duration] = [], logger: Logger = Logger(label: "starling"),
+        onFailure: QueueWorker.FailureHook? = nil, _ function: @escaping QueueWorker.Function
+    ) async throws -> Int {
+        try await worker(
+            timeout: timeout, attempts: attempts, concurrency: concurrency, limit: limit, keep: keep, backoff: backoff,
+            logger: logger, onFailure: onFailure, function
+        ).run()
+    }
+
+    /// Makes a worker with the parameters of `work`, which can be stopped: ``QueueWorker/stop()``.
+    public func worker(
+        timeout: Timeout = .forever, attempts: Int? = nil, concurrency: Int = 1, limit: Duration? = nil,
+        keep: Duration? = nil, backoff: [Duration] = [], logger: Logger = Logger(label: "starling"),
+        onFailure: QueueWorker.FailureHook? = nil, _ function: @escaping QueueWorker.Function
+    ) -> QueueWorker {
+        QueueWorker(
+            self,
+            .init(
+                timeout: timeout, attempts: attempts, concurrency: concurrency, limit: limit, keep: keep,
+                backoff: backoff,
+                logger: logger, onFailure: onFailure),
+            function)
+    }
+}
