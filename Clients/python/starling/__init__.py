@@ -12,8 +12,10 @@
 """
 
 from . import aio, steps
-from .errors import ConfigurationError, NoMatch, StarlingError
+from .attempts import JobFailure
+from .errors import ConfigurationError, NoMatch, PermanentError, StarlingError, TimeLimitExceeded
 from .functions import CurrentJob
+from .job_state import Counts, JobState
 from .operations import Done, Event, Found, Page
 from .plain import Client, Counter, Held, Limiter, Lock, Queue, Space, connect
 from .queue import Failed
@@ -26,22 +28,27 @@ __all__ = [
     "Client",
     "ConfigurationError",
     "Counter",
+    "Counts",
     "CurrentJob",
     "Done",
     "Event",
     "Failed",
     "Found",
     "Held",
+    "JobFailure",
+    "JobState",
     "Limiter",
     "Lock",
     "NoMatch",
     "Page",
     "Pattern",
+    "PermanentError",
     "Queue",
     "Schedule",
     "Space",
     "StarlingError",
     "Symbol",
+    "TimeLimitExceeded",
     "aio",
     "between",
     "connect",

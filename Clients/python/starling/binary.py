@@ -8,8 +8,11 @@ from .operations import (
     Cancel,
     Complete,
     Count,
+    CountAll,
     EndSession,
     Fields,
+    Hidden,
+    Locate,
     Now,
     OpenSession,
     Operation,
@@ -19,7 +22,6 @@ from .operations import (
     Remove,
     Renew,
     Replace,
-    Reservations,
     Take,
     TakeAll,
     Transaction,
@@ -176,7 +178,11 @@ def operation(asked: Operation[Any]) -> bytes:
         case Transaction(alternatives, timeout):
             known = b"".join(map(expressions.alternative, alternatives))
             return (b"\x1a" if expressions.is_extended else b"\x0f") + duration(timeout) + varint(len(alternatives)) + known
-        case Reservations(space, after, limit):
+        case CountAll(space):
+            return b"\x0a" + text(space)
+        case Locate(space, id):
+            return b"\x0b" + text(space) + u64(id)
+        case Hidden(space, after, limit):
             return b"\x09" + text(space) + u64(after) + varint(limit)
         case Complete(reservation):
             return b"\x15" + u64(reservation) + b"\0"

@@ -5,7 +5,7 @@ from typing import Any, Self
 
 from .binary import SINGLES
 from .errors import StarlingError
-from .operations import Complete, Done, Event, Found, Now, Operation, Page, Renew, Replace
+from .operations import Complete, Done, Event, Found, Locate, Located, Now, Operation, Page, Renew, Replace, SpaceCounts
 from .values import Symbol
 
 EVENTS = ("write", "take", "return", "expire", "replace")
@@ -102,7 +102,7 @@ class Reader:
                 id = self.u64()
                 return True if isinstance(asked, Replace) else id
             case 2:
-                return self.found()
+                return Located(*self.found()) if isinstance(asked, Locate) else self.found()
             case 3:
                 return False if isinstance(asked, (Renew, Replace, Complete)) else None
             case 4:
@@ -120,18 +120,21 @@ class Reader:
             case 14:
                 self.byte()
                 hidden = [self.hidden() for _ in range(self.varint())]
-                return {id: reservation for id, reservation in hidden if reservation}
+                return hidden[0] if isinstance(asked, Locate) else hidden
+            case 15:
+                return self.counts()
         raise StarlingError("unsupported", f"a server sent a reply of kind {code}, which this client does not know")
 
-    def hidden(self) -> tuple[int, int]:
-        """Decodes the id of a hidden tuple, and the number of its reservation, or 0 if it has none."""
-        id, _, _, is_reserved = self.u64(), self.fields(), self.text(), self.byte()
-        return id, self.reservation() if is_reserved else 0
+    def hidden(self) -> Located:
+        id, fields, _, is_reserved = self.u64(), self.fields(), self.text(), self.byte()
+        return Located(id, fields, True, self.u64(), self.varint() / 1000) if is_reserved else Located(id, fields, True)
 
-    def reservation(self) -> int:
-        """Decodes a reservation's number, and skips its end time."""
-        number, _ = self.u64(), self.varint()
-        return number
+    def counts(self) -> SpaceCounts:
+        counts = SpaceCounts({}, {}, self.varint())
+        for _ in range(self.varint()):
+            fields = self.byte()
+            counts.visible[fields], counts.reserved[fields] = self.varint(), self.varint()
+        return counts
 
     def found(self) -> Found:
         id = self.u64()

@@ -1,12 +1,22 @@
 """Computes when a schedule is due, from the five fields of cron and a time zone. All clients must pass Tests/Clients/cron.json."""
 
+import functools
 import re
 from collections.abc import Iterator
-from datetime import UTC, date, datetime, time, timedelta, tzinfo
+from datetime import UTC, date, datetime, time, timedelta, timezone, tzinfo
 from typing import NamedTuple, Self
-from zoneinfo import ZoneInfo
+from zoneinfo import ZoneInfo, available_timezones
 
-SHORT = {"@hourly": "0 * * * *", "@daily": "0 0 * * *", "@weekly": "0 0 * * 0", "@monthly": "0 0 1 * *"}
+SHORT = {
+    "@hourly": "0 * * * *",
+    "@daily": "0 0 * * *",
+    "@midnight": "0 0 * * *",
+    "@weekly": "0 0 * * 0",
+    "@monthly": "0 0 1 * *",
+    "@yearly": "0 0 1 1 *",
+    "@annually": "0 0 1 1 *",
+}
+OFFSET = re.compile(r"(?:UTC|GMT)?([+-])(\d\d?)(?::?([0-5]\d))?", re.ASCII | re.IGNORECASE)
 MONTHS = "jan feb mar apr may jun jul aug sep oct nov dec".split()
 DAYS = "sun mon tue wed thu fri sat".split()
 # Each field's name, minimum and maximum, and the names of its values, starting at the minimum.
@@ -98,15 +108,20 @@ def numbers(field: str, name: str, least: int, greatest: int, words: list[str]) 
 
 
 def time_zone(name: str) -> tzinfo:
-    """Returns the time zone with this name. Raises ValueError if it is unknown."""
-    if name == "UTC":
+    """Reads a name of the tz database in any case, or a fixed offset such as +05:30 or UTC-3. Raises ValueError if it is neither."""
+    if name.upper() == "UTC":
         return UTC
-    try:
-        return ZoneInfo(name)
-    except (KeyError, ValueError, OSError):
-        raise ValueError(
-            f"the time zone {name!r} is not known here: write one such as Europe/Berlin (on Windows `pip install tzdata`)"
-        ) from None
+    if (offset := OFFSET.fullmatch(name)) and int(offset[2]) <= 14:
+        return timezone(timedelta(hours=int(offset[2]), minutes=int(offset[3] or 0)) * (-1 if offset[1] == "-" else 1))
+    if known := zone_names().get(name.lower()):
+        return ZoneInfo(known)
+    raise ValueError(f"the time zone {name!r} is not known here: write one such as Europe/Berlin (on Windows `pip install tzdata`)")
+
+
+@functools.cache
+def zone_names() -> dict[str, str]:
+    """Maps the names of time zones in lower case to their real names. Leaves out those that differ between machines."""
+    return {name.lower(): name for name in available_timezones() - {"localtime", "Factory"}}
 
 
 def instant(wall: datetime, zone: tzinfo) -> datetime:

@@ -1,9 +1,8 @@
 """The job as its function sees it."""
 
 from .held_job import HeldJob
-from .operations import Count, Transaction
+from .operations import Transaction
 from .steps import bind, bound, read, replace, transaction
-from .templates import template_json
 
 
 class CurrentJob:
@@ -12,13 +11,14 @@ class CurrentJob:
     def __init__(self, held: HeldJob, attempt: int) -> None:
         """`attempt` is 1 for the first attempt."""
         self._held, self.id, self.attempt = held, held.id, attempt
+        # The headers that the job was added with, such as the id of a trace.
+        self.headers = held.job.headers
         self.is_late = False
 
     @classmethod
     async def of(cls, held: HeldJob) -> "CurrentJob":
         """Creates the object, and counts the job's failed attempts to number this one."""
-        count = Count(held.spaces.errors, template_json([str(held.id), str]))
-        return cls(held, 1 + await held.sessions.cluster.ask(count))
+        return cls(held, await held.attempt())
 
     @property
     def is_lost(self) -> bool:

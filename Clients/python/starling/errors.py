@@ -47,6 +47,14 @@ class NoMatch(StarlingError, TimeoutError):
         super().__init__("no-match", message)
 
 
+class PermanentError(Exception):
+    """Raise this in a job's function to end its retries. The job fails at once, and the worker goes on."""
+
+
+class TimeLimitExceeded(BaseException):
+    """Raised in a blocking function whose job has exceeded its time limit. Like KeyboardInterrupt, `except Exception` does not catch it."""
+
+
 class Unreachable(Exception):
     """One server does not answer, so the client should try the others. Callers of the package never see this error.
 

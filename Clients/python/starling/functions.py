@@ -7,15 +7,42 @@ import inspect
 import queue
 import signal
 import threading
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Callable, Coroutine, Iterator
 from concurrent.futures import Future
 from typing import Any
 
 from . import current_job
+from .attempts import log
+from .errors import TimeLimitExceeded
 from .portal import Plain, Portal, plain
 
 # The system ignores this signal by default, so it does no harm if it arrives after its handler was removed.
 SIGNAL = getattr(signal, "SIGURG", None)
+# Seconds for which an interrupted function may clean up. After that, it is interrupted again, and its worker goes on without it.
+CLEANING = 3.0
+
+
+def awaited(function: Callable[..., object]) -> Callable[..., Coroutine[Any, Any, object]]:
+    """Wraps a function that may or may not be asynchronous."""
+
+    async def call(*arguments: object) -> object:
+        result = function(*arguments)
+        return await result if inspect.isawaitable(result) else result
+
+    return call
+
+
+async def wind_up(ended: "asyncio.Future[Any]", interrupt: Callable[[], object]) -> bool:
+    """Interrupts a function, and waits for its end. Returns False if it goes on."""
+    # Retrieve the exception that the interruption causes.
+    ended.add_done_callback(lambda _: ended.cancelled() or ended.exception())
+    for seconds in (CLEANING, CLEANING / 10):
+        interrupt()
+        await asyncio.wait({ended}, timeout=seconds)
+        if ended.done():
+            return True
+    log.error("a job's function still runs %g s after it was interrupted; its worker goes on without it", CLEANING)
+    return False
 
 
 def wants_job(function: Callable[..., object]) -> bool:
@@ -31,11 +58,16 @@ def wants_job(function: Callable[..., object]) -> bool:
 class Asynchronous:
     """A job function whose result is awaited."""
 
-    def __init__(self, function: Callable[..., Awaitable[object]]) -> None:
-        self.function, self.wants_job = function, wants_job(function)
+    def __init__(self, function: Callable[..., object]) -> None:
+        self.function, self.wants_job = awaited(function), wants_job(function)
 
     async def __call__(self, what: str, job: current_job.CurrentJob | None) -> object:
-        return await (self.function(what, job) if job else self.function(what))
+        running = asyncio.create_task(self.function(what, job) if job else self.function(what))
+        try:
+            return await asyncio.shield(running)
+        except asyncio.CancelledError:
+            await wind_up(running, running.cancel)
+            raise
 
 
 class CurrentJob(Plain[current_job.CurrentJob]):
@@ -52,6 +84,11 @@ class CurrentJob(Plain[current_job.CurrentJob]):
         return self._inner.attempt
 
     @property
+    def headers(self) -> dict[str, str]:
+        """The headers that the job was added with, such as the id of a trace."""
+        return self._inner.headers
+
+    @property
     def is_lost(self) -> bool:
         """Whether the job has exceeded its time limit, or another worker has it. In that case the result will be discarded."""
         return self._inner.is_lost
@@ -63,22 +100,23 @@ class Threaded:
     """A blocking job function. It runs in the thread that called `work`, or in worker threads if the concurrency is above 1."""
 
     def __init__(self, function: Callable[..., object], portal: Portal, concurrency: int) -> None:
+        if inspect.iscoroutinefunction(function):
+            raise TypeError("this client calls blocking functions: use starling.aio for an async function")
         self.function, self.portal, self.concurrency, self.wants_job = function, portal, concurrency, wants_job(function)
         self.calls: queue.SimpleQueue[Call | None] = queue.SimpleQueue()
+        # The call in the thread that called `work`.
         self.call: Call | None = None
 
     async def __call__(self, what: str, job: current_job.CurrentJob | None) -> object:
         arguments = (what, CurrentJob(self.portal, job)) if job else (what,)
-        call = Call(self.function, arguments, ends_thread=self.concurrency == 1)
+        call = Call(self.function, arguments)
         self.calls.put(call)
         ended = asyncio.wrap_future(call.ended)
         try:
             return await asyncio.shield(ended)
         except asyncio.CancelledError:
-            call.interrupt()
-            # Wait until the thread is free again. Ignore the exception that the interruption causes.
-            ended.add_done_callback(lambda _: ended.cancelled() or ended.exception())
-            await asyncio.wait({ended})
+            if not await wind_up(ended, call.interrupt) and call.abandon():
+                self.start_thread()
             raise
 
     def serve(self, answer: Future[Any]) -> None:
@@ -86,19 +124,23 @@ class Threaded:
         if self.concurrency == 1:
             answer.add_done_callback(lambda _: self.calls.put(None))
             with self.interruptible():
-                return self.run()
-        threads = [threading.Thread(target=self.run, name=f"starling job {number}", daemon=True) for number in range(self.concurrency)]
-        for _ in threads:
+                return self.run(is_caller=True)
+        for _ in range(self.concurrency):
             answer.add_done_callback(lambda _: self.calls.put(None))
-        for thread in threads:
-            thread.start()
+            self.start_thread()
         return None
 
-    def run(self) -> None:
-        """Runs the queued calls in this thread."""
+    def start_thread(self) -> None:
+        threading.Thread(target=self.run, name="starling job", daemon=True).start()
+
+    def run(self, is_caller: bool = False) -> None:
+        """Runs the queued calls in this thread, until another thread has replaced it."""
         while call := self.calls.get():
-            self.call = call
-            call.run()
+            if is_caller:
+                self.call = call
+            call.run(ends_thread=is_caller)
+            if call.is_abandoned:
+                return
 
     @contextlib.contextmanager
     def interruptible(self) -> Iterator[None]:
@@ -107,7 +149,7 @@ class Threaded:
         def interrupt(*_: object) -> None:
             # The function may have ended meanwhile.
             if self.call and self.call.is_interrupted and self.call.thread:
-                raise TimeoutError("the job has exceeded its time limit")
+                raise TimeLimitExceeded("the job has exceeded its time limit")
 
         if threading.current_thread() is not threading.main_thread() or SIGNAL is None or signal.getsignal(SIGNAL) is not signal.SIG_DFL:
             yield
@@ -122,17 +164,19 @@ class Threaded:
 class Call:
     """One call of the job function, in one thread."""
 
-    def __init__(self, function: Callable[..., object], arguments: tuple[object, ...], ends_thread: bool) -> None:
-        """If `ends_thread` is true, exceptions such as SystemExit propagate in the thread. Otherwise they count as a failure of the job."""
-        self.function, self.arguments, self.ends_thread = function, arguments, ends_thread
+    def __init__(self, function: Callable[..., object], arguments: tuple[object, ...]) -> None:
+        self.function, self.arguments = function, arguments
         self.ended: Future[object] = Future()
         # The id of the thread, while the function runs.
         self.thread: int | None = None
-        self.is_interrupted = False
+        self.is_interrupted = self.is_abandoned = False
         self.lock = threading.Lock()
 
-    def run(self) -> None:
-        """Calls the function, and passes its result or exception to the worker. Exceptions that end a program are raised again."""
+    def run(self, ends_thread: bool) -> None:
+        """Calls the function, and passes its result or exception to the worker.
+
+        If `ends_thread` is true, exceptions such as SystemExit propagate in the thread. Otherwise they count as a failure of the job.
+        """
         if not self.ended.set_running_or_notify_cancel():
             return
         try:
@@ -141,10 +185,13 @@ class Call:
                 result = self.function(*self.arguments)
             finally:
                 self.leave()
+        except TimeLimitExceeded:
+            self.leave()
+            self.ended.set_exception(TimeoutError())
         except Exception as error:
             self.ended.set_exception(error)
         except BaseException as error:
-            if not self.ends_thread:
+            if not ends_thread:
                 self.ended.set_exception(RuntimeError(f"the function ended with {error!r}"))
                 return
             self.ended.set_exception(asyncio.CancelledError(repr(error)))
@@ -157,8 +204,14 @@ class Call:
         with self.lock:
             self.thread = None
 
+    def abandon(self) -> bool:
+        """Lets the thread end when the function does. Returns False if the function has already ended."""
+        with self.lock:
+            self.is_abandoned = self.thread is not None
+            return self.is_abandoned
+
     def interrupt(self) -> None:
-        """Raises TimeoutError in the function as soon as it runs Python code. In the main thread, this also ends most blocking calls."""
+        """Raises `TimeLimitExceeded` in the function when it runs Python code. In the main thread, this also ends most blocking calls."""
         self.ended.cancel()
         with self.lock:
             if self.thread is None:
@@ -167,4 +220,4 @@ class Call:
             if self.thread == threading.main_thread().ident and SIGNAL and signal.getsignal(SIGNAL) not in (signal.SIG_DFL, signal.SIG_IGN):
                 signal.pthread_kill(self.thread, SIGNAL)
             else:
-                ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(self.thread), ctypes.py_object(TimeoutError))
+                ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(self.thread), ctypes.py_object(TimeLimitExceeded))

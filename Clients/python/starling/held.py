@@ -62,7 +62,11 @@ class Held(Generic[Fields]):
 
     async def finish_unless_done(self, *steps: Step) -> bool:
         """Like `finish`, for steps that fail if the work was already done. In that case it still removes the tuple, and returns False."""
-        return await self.end(lambda: self._finish([transaction(*steps)], may_fail=True)) is not None
+        return await self._finish_with([transaction(*steps)]) is not None
+
+    async def _finish_with(self, alternatives: list[Alternative]) -> Done | None:
+        """Removes the tuple, and runs the first alternative that matches. Returns None if a step fails."""
+        return await self.end(lambda: self._finish(alternatives, may_fail=True))
 
     async def _finish(self, alternatives: list[Alternative], may_fail: bool = False) -> Done | None:
         """With `may_fail`, a failed step makes this return None, and the tuple is removed anyway."""

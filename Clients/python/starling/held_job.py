@@ -1,22 +1,18 @@
 """A job that this program works on."""
 
 import os
-from collections.abc import Awaitable, Callable
+from collections.abc import Awaitable, Callable, Sequence
 from typing import Any, TypeAlias
 
+from .attempts import LONGEST_PAUSE, FailedAttempt, JobFailure, WorkerDied, pause_after
 from .errors import StarlingError
 from .held import Held
-from .jobs import ERRORS, Job, Spaces
-from .operations import Count, Done, Found, Transaction
+from .jobs import Job, Spaces
+from .operations import Done, Found, Transaction
 from .session import Session
 from .sessions import Sessions
 from .steps import Alternative, Step, id_of, take_if_any, transaction, write
-from .templates import ANY, template_json
-
-# Seconds before the first retry of a failed job, and the maximum. The delay doubles with each failure.
-PAUSE = 1.0
-LONGEST_PAUSE = 300.0
-
+from .templates import ANY
 
 Receive: TypeAlias = Callable[[Session, Done], "Awaitable[HeldJob | None]"]
 
@@ -86,35 +82,43 @@ class HeldJob(Held[tuple[Any, ...]]):
 
         return await self.end(store) or (False, None)
 
-    async def count_death(self, attempts: int) -> bool:
-        """Counts the death of the previous worker as a failed attempt.
+    async def attempt(self) -> int:
+        """Returns the number of this attempt, starting at 1."""
+        last = await FailedAttempt.last(self.sessions.cluster, self.spaces, self.id)
+        return last.number + 1 if last else 1
 
-        Returns True if it was the last attempt, so that the job has failed.
+    def failure(self, error: BaseException, attempt: int, retry_in: float | None) -> JobFailure:
+        """Describes a failed attempt of this job."""
+        return JobFailure(self.spaces.queue, self.id, self.job.what, self.job.headers, attempt, error, retry_in)
+
+    async def count_death(self, attempts: int) -> JobFailure:
+        """Counts the death of the previous worker as a failed attempt. The job is still held, unless that was its last attempt."""
+        error = WorkerDied("its worker died")
+        attempt, pause = await self._count(error, attempts, [0])
+        if pause is None:
+            await self.end(lambda: self._give_up(attempt.error))
+        return self.failure(error, attempt.number, pause)
+
+    async def fail(self, error: BaseException | str, attempts: int, backoff: Sequence[float] = ()) -> JobFailure | None:
+        """Counts a failed attempt, and retries the job later unless it has used all its attempts. Returns None if it has already ended.
+
+        - backoff: the pauses before retries, if the job has none of its own.
         """
-        error = "its worker died"
-        if await self._count(error) < attempts:
-            return False
-        await self.end(lambda: self._give_up(error))
-        return True
 
-    async def fail(self, error: str, attempts: int) -> float | None:
-        """Counts a failed attempt. Returns the seconds until the retry, or None if the job has used all its attempts."""
-        return await self.end(lambda: self._fail(error, attempts))
+        async def fail() -> JobFailure:
+            attempt, pause = await self._count(error, attempts, self.job.backoff or backoff)
+            await (self._give_up(attempt.error) if pause is None else self._release(pause))
+            return self.failure(Exception(error) if isinstance(error, str) else error, attempt.number, pause)
 
-    async def _fail(self, error: str, attempts: int) -> float | None:
-        count = await self._count(error)
-        if count >= attempts:
-            await self._give_up(error)
-            return None
-        pause: float = min(PAUSE * 2 ** (count - 1), LONGEST_PAUSE)
-        await self._release(pause)
-        return pause
+        return await self.end(fail)
 
-    async def _count(self, error: str) -> int:
-        """Records a failed attempt. Returns the number of failed attempts."""
-        id = str(self.id)
-        await self.sessions.do(Transaction([transaction(write(self.spaces.errors, id, error, lease=ERRORS))], 0.0))
-        return await self.sessions.cluster.ask(Count(self.spaces.errors, template_json([id, str])))
+    async def _count(self, error: BaseException | str, attempts: int, backoff: Sequence[float]) -> tuple[FailedAttempt, float | None]:
+        """Records a failed attempt. Also returns the seconds until the retry, or None if there is none."""
+        attempt = FailedAttempt.of(await self.attempt(), error)
+        pause = pause_after(attempt.number, backoff) if attempt.number < attempts else None
+        # If this session has expired, the next worker counts the attempt.
+        await self.session.do(Transaction([transaction(*attempt.steps(self.spaces, self.id, pause))], 0.0))
+        return attempt, pause
 
     async def _give_up(self, error: str) -> None:
         # The cluster would acknowledge the largest jobs, but refuse their records, which also contain the id. So these jobs return instead.

@@ -1,9 +1,11 @@
-"""The tuples that represent jobs. See docs/programming/recipes.md, "Work queue".
+"""The tuples that represent jobs. See docs/programming/queues.md, "Tuples of a queue".
 
 ("job", what)                       in "NAME jobs", the oldest first
 ("job", what, priority, options)    in "NAME jobs", for a job with options
 (job's id, result)                  in "NAME results", one for each job
 (job's id, error)                   in "NAME errors", one for each failed attempt
+(job's id, attempt, error, traceback)
+                                    in "NAME errors", too, except from workers of earlier releases
 (job's id, what, error)             in "NAME failed", for a job that has used all its attempts
 (job's id, worker, what, progress)  in "NAME running", while a worker holds the job
 ("unique", key, job's id)           in "NAME control", while a job with this key is waiting or running
@@ -14,20 +16,26 @@
 import json
 import math
 from collections.abc import Mapping, Sequence
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeAlias
 
 from .errors import StarlingError
 from .steps import Alternative, Step, absent, bind, bound, id_of, take, take_if_any, transaction, write
 from .templates import ANY
+from .values import to_json
 
 PRIORITIES = ("high", "normal", "low")
 # Seconds for which results, failed attempts, failed jobs and the records of running jobs are kept.
 RESULTS = 7 * 86_400.0
-ERRORS = 86_400.0
+ERRORS = 7 * 86_400.0
 FAILED = 90 * 86_400.0
 RUNNING = 7 * 86_400.0
 # The bytes that one transaction can use for texts. The rest of its 1 MiB is left for the other fields.
 LARGEST = (1 << 20) - 512
+# The most bytes of a job's headers, and the longest pause before a retry.
+HEADERS = 8192
+LONGEST_BACKOFF = 30 * 86_400.0
+
+Backoff: TypeAlias = Sequence[float] | float | None
 
 
 class Spaces(NamedTuple):
@@ -43,6 +51,10 @@ class Spaces(NamedTuple):
     @classmethod
     def of(cls, queue: str) -> "Spaces":
         return cls(*(f"{queue} {part}" for part in cls._fields))
+
+    @property
+    def queue(self) -> str:
+        return self.jobs.removesuffix(" jobs")
 
 
 class Job(NamedTuple):
@@ -67,6 +79,8 @@ class Job(NamedTuple):
         keep: float | None = None,
         unique: str | None = None,
         then: Sequence[str] | str = (),
+        backoff: Backoff = None,
+        headers: Mapping[str, str] | None = None,
     ) -> "Job":
         """Creates a job. Raises TypeError or ValueError for invalid arguments."""
         if not isinstance(what, str):
@@ -76,8 +90,11 @@ class Job(NamedTuple):
         check_attempts(attempts)
         check_seconds("limit", limit)
         check_seconds("keep", keep)
+        if unique is not None and not isinstance(unique, str):
+            raise TypeError(f"unique must be a string, not {unique!r}")
         chain = [then] if isinstance(then, str) else [*then]
-        options = {"attempts": attempts, "limit": limit, "keep": keep, "unique": unique, "then": chain or None}
+        options: dict[str, Any] = {"attempts": attempts, "limit": limit, "keep": keep, "unique": unique, "then": chain or None}
+        options |= {"backoff": pauses(backoff) or None, "headers": checked_headers(headers) or None}
         return cls(what, priority, {name: value for name, value in options.items() if value is not None})
 
     @property
@@ -99,6 +116,14 @@ class Job(NamedTuple):
     def limit(self) -> float | None:
         found: float | None = self.option("limit", (int, float))  # type: ignore[arg-type]
         return found
+
+    @property
+    def backoff(self) -> list[float]:
+        return [pause for pause in self.option("backoff", list) or [] if isinstance(pause, (int, float))]
+
+    @property
+    def headers(self) -> dict[str, str]:
+        return {name: text for name, text in (self.option("headers", dict) or {}).items() if isinstance(text, str)}
 
     def ended(self, spaces: Spaces, id: int) -> list[Step]:
         """Returns the steps that remove the job's running record and its unique key."""
@@ -125,20 +150,22 @@ class Job(NamedTuple):
     def done(self, spaces: Spaces, id: int, result: object, keep: float | None) -> list[Step]:
         """Returns the steps that write the job's result, unless it has one, and add the next job of a chain.
 
-        Raises TypeError if the result is not a string, and `tuple-too-large` if it is too large.
+        A result of None is stored as "". Raises TypeError if it is no string either, and `tuple-too-large` if it is too large.
         """
+        result = "" if result is None else result
         if not isinstance(result, str):
-            raise TypeError(f"a job's result must be a string, not {result!r}")
+            raise TypeError(f"a job's result must be a string or None, not {type(result).__name__}")
         filed = self.option("id", str) or str(id)
         then = [name for name in self.option("then", list) or [] if isinstance(name, str)]
-        if (size := len(result.encode()) * (2 if then else 1)) > LARGEST:
-            raise StarlingError("tuple-too-large", f"a result has at most {LARGEST // (2 if then else 1)} bytes here, and this has {size}")
+        # The next job of a chain inherits all options but the unique key.
+        options = {name: value for name, value in self.options.items() if name not in ("unique", "then")} | {"id": filed}
+        options |= {"then": then[1:]} if then[1:] else {}
+        following = [write(Spaces.of(then[0]).jobs, "job", result, self.priority, options)] if then else []
+        most = (LARGEST - len(json.dumps(to_json(options)))) // 2 if then else LARGEST
+        if (size := len(result.encode())) > most:
+            raise StarlingError("tuple-too-large", f"a result has at most {most} bytes here, and this has {size}")
         keep = self.option("keep", (int, float)) or keep or RESULTS  # type: ignore[arg-type]
-        steps = [absent(spaces.results, filed, str), write(spaces.results, filed, result, lease=keep), *self.ended(spaces, id)]
-        if then:
-            options: dict[str, Any] = {"id": filed} | ({"then": then[1:]} if then[1:] else {})
-            steps.append(write(Spaces.of(then[0]).jobs, "job", result, self.priority, options))
-        return steps
+        return [absent(spaces.results, filed, str), write(spaces.results, filed, result, lease=keep), *self.ended(spaces, id), *following]
 
 
 def retried(spaces: Spaces, id: int) -> list[Alternative]:
@@ -170,7 +197,28 @@ def check_seconds(name: str, seconds: float | None) -> None:
         raise ValueError(f"{name} must be a number of seconds above 0, not {seconds!r}")
 
 
-def text(error: BaseException | str) -> str:
-    """Formats an error for the record of a failed attempt. Replaces lone surrogates, which UTF-8 cannot encode."""
-    told = error if isinstance(error, str) else f"{type(error).__name__}: {error}"
-    return told[:1000].encode(errors="replace").decode()
+def pauses(backoff: Backoff) -> list[float]:
+    """Returns the option `backoff` as a list. Raises ValueError if it is invalid."""
+    found = [] if backoff is None else [*backoff] if isinstance(backoff, Sequence) else [backoff]
+    if not all(isinstance(pause, (int, float)) and 0 <= pause <= LONGEST_BACKOFF for pause in found):
+        raise ValueError(f"backoff must be seconds from 0 to 30 days, or a list of them, not {backoff!r}")
+    return found
+
+
+def checked_headers(headers: Mapping[str, str] | None) -> dict[str, str]:
+    """Returns a copy of the option `headers`. Raises TypeError or ValueError if it is invalid."""
+    if headers is None:
+        return {}
+    if not isinstance(headers, Mapping) or not all(isinstance(text, str) for pair in headers.items() for text in pair):
+        raise TypeError(f"headers must map strings to strings, not {headers!r}")
+    if (size := sum(len(text.encode(errors="replace")) for pair in headers.items() for text in pair)) > HEADERS:
+        raise ValueError(f"headers have at most {HEADERS} bytes, not {size}")
+    return dict(headers)
+
+
+def job_id(id: int | str) -> int:
+    """Accepts a job's id also as a string, the form in which it survives JSON. Raises ValueError if it is neither."""
+    number = int(id) if isinstance(id, str) and id.isascii() and id.isdecimal() else id
+    if not isinstance(number, int) or isinstance(number, bool) or not 0 <= number < 1 << 63:
+        raise ValueError(f"a job's id must be an integer or its decimal string, not {id!r}")
+    return number

@@ -42,6 +42,24 @@ class Event(NamedTuple):
     caller: str
 
 
+class Located(NamedTuple):
+    """A tuple that was looked up by its id. If it is hidden, either a session holds it, or it has a reservation that ends in `seconds`."""
+
+    id: int
+    fields: tuple[Any, ...]
+    is_hidden: bool = False
+    reservation: int | None = None
+    seconds: float = 0.0
+
+
+class SpaceCounts(NamedTuple):
+    """The numbers of a space's tuples. Visible and reserved ones are counted by their number of fields."""
+
+    visible: dict[int, int]
+    reserved: dict[int, int]
+    held: int
+
+
 class Place(NamedTuple):
     """A command's session and sequence number, and the number up to which all replies have arrived."""
 
@@ -176,13 +194,26 @@ class Now(Operation[str]):
 
 
 @dataclass(frozen=True)
-class Reservations(Operation[dict[int, int]]):
-    """Maps the ids of reserved or delayed tuples to their reservations. Lists ids above `after`, the lowest first."""
+class Hidden(Operation[list[Located]]):
+    """Lists held, reserved and delayed tuples with ids above `after`, the lowest first."""
 
     changes = False
     space: str
     after: int
     limit: int
+
+
+@dataclass(frozen=True)
+class Locate(Operation[Located | None]):
+    changes = False
+    space: str
+    id: int
+
+
+@dataclass(frozen=True)
+class CountAll(Operation[SpaceCounts]):
+    changes = False
+    space: str
 
 
 @dataclass(frozen=True)

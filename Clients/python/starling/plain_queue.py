@@ -1,10 +1,13 @@
 """Queues for the blocking client."""
 
+import asyncio
 from collections.abc import Callable
 from typing import Any
 
 from . import queue
+from .attempts import JobFailure
 from .functions import Threaded
+from .jobs import Backoff
 from .plain_space import Held
 from .portal import Plain, plain
 from .terminate import termination
@@ -19,6 +22,8 @@ class Queue(Plain[queue.Queue]):
     ask = plain(queue.Queue.ask)
     result = plain(queue.Queue.result)
     progress = plain(queue.Queue.progress)
+    state = plain(queue.Queue.state)
+    counts = plain(queue.Queue.counts)
     schedule = plain(queue.Queue.schedule)
     unschedule = plain(queue.Queue.unschedule)
     schedules = plain(queue.Queue.schedules)
@@ -27,6 +32,7 @@ class Queue(Plain[queue.Queue]):
     failed = plain(queue.Queue.failed)
     retry = plain(queue.Queue.retry)
     delete = plain(queue.Queue.delete)
+    clear = plain(queue.Queue.clear)
 
     def take(self, timeout: float | None = None) -> Held[Any]:
         """Takes the next job, which stays hidden from other workers while this program is alive. End it with `finish` or `fail`.
@@ -35,38 +41,44 @@ class Queue(Plain[queue.Queue]):
         """
         return Held(self._portal, self._portal.run(lambda: self._inner.take(timeout)), f"a job of '{self._inner.name}'")
 
-    def finish(self, job: Held[Any], result: str) -> bool:
+    def finish(self, job: Held[Any], result: str | None = None) -> bool:
         """Atomically stores the result and ends the job. Returns False if the job has already returned to the queue, or has a result."""
         return job._end(lambda: self._inner.finish(job._inner, result))
 
-    def fail(self, job: Held[Any], error: str, attempts: int) -> bool:
+    def fail(self, job: Held[Any], error: BaseException | str, attempts: int) -> bool:
         """Records a failed attempt. Returns True if the job will be retried later, and False if it has failed `attempts` times."""
         return job._end(lambda: self._inner.fail(job._inner, error, attempts))
 
     def work(
         self,
-        function: Callable[..., str],
+        function: Callable[..., str | None],
         timeout: float | None = None,
         attempts: int | None = None,
         *,
         concurrency: int = 1,
         limit: float | None = None,
         keep: float | None = None,
+        backoff: Backoff = None,
+        on_failure: Callable[[JobFailure], object] | None = None,
     ) -> int:
         """Calls the function for each job, until no job has arrived for `timeout` seconds. Returns the number of stored results.
 
-        The function receives the job's text, and a `CurrentJob` if it has a second parameter. It returns the result. If it raises, the job
-        returns to the queue, and `work` raises, too. A job may run again if its worker died or lost its connection.
+        The function receives the job's text, and a `CurrentJob` if it has a second parameter. It returns a string or None. If it
+        raises, the job returns to the queue, and `work` raises, too. A job may run again if its worker died or lost its connection.
+        Failures go to the logger "starling".
 
-        - attempts: continue if the function raises. The job is retried after 1, 2, 4 … seconds. After this many attempts, `failed` lists
-          it.
+        - attempts: continue if the function raises. After this many attempts, or a `PermanentError`, `failed` lists the job.
         - concurrency: the number of jobs that run at the same time, each in its own thread.
-        - limit: the seconds that an attempt may take. After that, TimeoutError is raised in the function.
+        - limit: the seconds that an attempt may take. After that, `TimeLimitExceeded` is raised in the function.
         - keep: the seconds for which results are kept. The default is a week.
+        - backoff: the seconds before the first, second and later retries. The last number repeats. The default is 1, 2, 4 … 300.
+        - on_failure: called with a `JobFailure` after each failed attempt, for example to tell an error tracker.
 
-        A job's own options override `attempts`, `limit` and `keep`.
+        A job's own options override `attempts`, `limit`, `keep` and `backoff`.
         """
-        rules = Rules(timeout, attempts, concurrency, limit, keep)
+        # The hook runs in another thread, so that it can use this client.
+        hook = (lambda failure: asyncio.to_thread(on_failure, failure)) if on_failure else None
+        rules = Rules(timeout, attempts, concurrency, limit, keep, backoff, hook)
         threads = Threaded(function, self._portal, concurrency)
         with termination.later(self.stop):
             done: int = self._portal.run(lambda: self._inner.do_work(threads, rules), meanwhile=threads.serve)

@@ -21,18 +21,19 @@ ENDING = 5.0
 Work: TypeAlias = Callable[[], Coroutine[Any, Any, Result]]
 
 
-class Selector(selectors.DefaultSelector):
-    """A selector that changes nothing in a forked child. The child shares the parent's kernel selector, so the parent would miss events."""
+def make_selector() -> selectors.BaseSelector:
+    """Returns a selector that changes nothing in a forked child. The child shares the parent's kernel selector, which would miss events."""
+    process = os.getpid()
 
-    def __init__(self) -> None:
-        super().__init__()
-        self.process = os.getpid()
+    # The class is defined here, because gevent may replace its base class after this module was imported.
+    class Selector(selectors.DefaultSelector):
+        def unregister(self, file: Any) -> selectors.SelectorKey:
+            return super().unregister(file) if process == os.getpid() else self.get_key(file)
 
-    def unregister(self, file: Any) -> selectors.SelectorKey:
-        return super().unregister(file) if self.process == os.getpid() else self.get_key(file)
+        def modify(self, file: Any, events: int, data: Any = None) -> selectors.SelectorKey:
+            return super().modify(file, events, data) if process == os.getpid() else self.get_key(file)
 
-    def modify(self, file: Any, events: int, data: Any = None) -> selectors.SelectorKey:
-        return super().modify(file, events, data) if self.process == os.getpid() else self.get_key(file)
+    return Selector()
 
 
 class Call(Generic[Result]):
@@ -103,7 +104,7 @@ class Portal:
                 raise RuntimeError("this client is closed")
             if self.thread is None:
                 # Windows has another kind of loop, and no forks.
-                loop = asyncio.SelectorEventLoop(Selector()) if os.name == "posix" else asyncio.new_event_loop()
+                loop = asyncio.SelectorEventLoop(make_selector()) if os.name == "posix" else asyncio.new_event_loop()
                 thread = threading.Thread(target=loop.run_forever, name="starling", daemon=True)
                 thread.start()
                 self.loop, self.thread = loop, thread

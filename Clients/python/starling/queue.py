@@ -1,22 +1,25 @@
 """A work queue that loses no job. See docs/programming/python.md, "Queues". The module `jobs` describes its tuples."""
 
 import asyncio
-from collections.abc import Awaitable, Callable, Iterable, Sequence
+from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
 
+from . import deleting
+from .attempts import JobFailure
 from .bulk import write_all
 from .errors import NoMatch, StarlingError
-from .functions import Asynchronous
+from .functions import Asynchronous, awaited
 from .held import Held
 from .held_job import HeldJob
-from .jobs import Job, Spaces, retried, text
-from .operations import Complete, Found, Read, ReadAll, Remove, Reservations, TakeAll, Transaction, Write
+from .job_state import Counts, JobState, counts_of, state_of
+from .jobs import Backoff, Job, Spaces, job_id, retried
+from .operations import Found, Read, ReadAll, TakeAll, Transaction, Write
 from .schedules import Schedule, Schedules
 from .sessions import Sessions
-from .steps import id_of, read, take, take_if_any, transaction, write
+from .steps import id_of, read, take, transaction, write
 from .taker import Taker
-from .templates import ANY, template_json, tuple_json
+from .templates import template_json, tuple_json
 from .terminate import termination
 from .work import Function, Rules, Work
 
@@ -51,6 +54,8 @@ class Queue:
         keep: float | None = None,
         unique: str | None = None,
         then: Sequence[str] | str = (),
+        backoff: Backoff = None,
+        headers: Mapping[str, str] | None = None,
     ) -> int:
         """Adds a job, and returns its id.
 
@@ -62,8 +67,11 @@ class Queue:
         - keep: the seconds for which the result is kept. The default is a week.
         - unique: a key. If a job with this key is waiting or running, no job is added, and that job's id is returned.
         - then: a chain of queues. Each result becomes a job in the next queue. The last queue stores its result under the first job's id.
+          All jobs of the chain have these options, except `unique`.
+        - backoff: the seconds before the first, second and later retries. The last number repeats. The default is 1, 2, 4 … 300.
+        - headers: strings that the worker gets with the job, such as the id of a trace.
         """
-        made = Job.make(job, priority, attempts, limit, keep, unique, then)
+        made = Job.make(job, priority, attempts, limit, keep, unique, then, backoff, headers)
         steps = [write(self._spaces.jobs, *made.fields, delay=delay, at=at)]
         alternatives = [transaction(*steps)]
         if unique is not None:
@@ -87,9 +95,13 @@ class Queue:
         limit: float | None = None,
         keep: float | None = None,
         then: Sequence[str] | str = (),
+        backoff: Backoff = None,
+        headers: Mapping[str, str] | None = None,
     ) -> list[int]:
         """Adds many jobs, and returns their ids. Each batch of up to 500 is added atomically. The options are those of `add`."""
-        made = [Job.make(job, priority, attempts, limit, keep, None, then) for job in jobs]
+        if isinstance(jobs, str):
+            raise TypeError("add_all takes a list of jobs: use add for one job")
+        made = [Job.make(job, priority, attempts, limit, keep, None, then, backoff, headers) for job in jobs]
         return await write_all(self._sessions, [write(self._spaces.jobs, *job.fields, delay=delay, at=at) for job in made], 500)
 
     async def ask(self, job: str, timeout: float = 60.0) -> str:
@@ -110,15 +122,23 @@ class Queue:
         result: str = found.fields[1]
         return result
 
-    async def result(self, id: int, timeout: float | None = 0.0) -> str | None:
+    async def result(self, id: int | str, timeout: float | None = 0.0) -> str | None:
         """Returns the result of the job with this id, or None if there is none within the timeout."""
-        found = await self._sessions.cluster.ask(Read(self._spaces.results, template_json((str(id), str)), timeout))
+        found = await self._sessions.cluster.ask(Read(self._spaces.results, template_json((str(job_id(id)), str)), timeout))
         return found and found.fields[1]
 
-    async def progress(self, id: int) -> str | None:
+    async def progress(self, id: int | str) -> str | None:
         """Returns the progress that the job with this id last reported, or None if it is not running."""
-        found = await self._sessions.cluster.ask(Read(self._spaces.running, template_json((id, str, str, str)), 0.0))
+        found = await self._sessions.cluster.ask(Read(self._spaces.running, template_json((job_id(id), str, str, str)), 0.0))
         return found and found.fields[3]
+
+    async def state(self, id: int | str) -> JobState:
+        """Returns whether the job is waiting, delayed, running, done or failed, with its attempts, times and last error."""
+        return await state_of(self._sessions.cluster, self._spaces, job_id(id))
+
+    async def counts(self) -> Counts:
+        """Returns the numbers of waiting, delayed, running and failed jobs."""
+        return await counts_of(self._sessions.cluster, self._spaces)
 
     async def schedule(
         self,
@@ -131,14 +151,18 @@ class Queue:
         attempts: int | None = None,
         limit: float | None = None,
         keep: float | None = None,
+        unique: str | None = None,
         then: Sequence[str] | str = (),
+        backoff: Backoff = None,
+        headers: Mapping[str, str] | None = None,
     ) -> None:
         """Adds the job on a cron schedule, as in `schedule("report", "0 7 * * mon-fri", "weather", "Europe/Berlin")`.
 
         You can call this at every start of your program: an identical schedule changes nothing, and a different one with the same name
         replaces the old one. If runs were missed while no worker was running, the job runs once. The options are those of `add`.
+        With `unique`, runs do not overlap: a run is skipped while the previous one is waiting or running.
         """
-        await self._schedules.set(name, cron, zone, Job.make(job, priority, attempts, limit, keep, None, then))
+        await self._schedules.set(name, cron, zone, Job.make(job, priority, attempts, limit, keep, unique, then, backoff, headers))
 
     async def unschedule(self, name: str) -> bool:
         """Removes a schedule. Returns False if it does not exist."""
@@ -154,8 +178,9 @@ class Queue:
         The job stays hidden from other workers while this program is alive. End it with `finish` or `fail`.
         """
         while held := await self._taker.take(timeout):
-            attempts = held.job.attempts
-            if not (held.has_died and attempts and await held.count_death(attempts)):
+            if held.has_died and (attempts := held.job.attempts):
+                (await held.count_death(attempts)).log()
+            if not held.is_over:
                 break
         return held
 
@@ -166,7 +191,7 @@ class Queue:
     async def wake(self) -> None:
         """Does nothing. It remains for programs written for earlier releases; the cluster now retries failed jobs by itself."""
 
-    async def finish(self, job: Held[Any], result: str) -> bool:
+    async def finish(self, job: Held[Any], result: str | None = None) -> bool:
         """Atomically stores the result and ends the job. Returns False if the job has already returned to the queue, or has a result."""
         assert isinstance(job, HeldJob), "`take` returns the jobs that can be finished"
         try:
@@ -179,11 +204,12 @@ class Queue:
             # Release the job if it is still held, for example because the result is not a string.
             await job.release()
 
-    async def fail(self, job: Held[Any], error: str, attempts: int) -> bool:
+    async def fail(self, job: Held[Any], error: BaseException | str, attempts: int) -> bool:
         """Records a failed attempt. Returns True if the job will be retried later, and False if it has failed `attempts` times."""
         assert isinstance(job, HeldJob), "`take` returns the jobs that can fail"
         try:
-            return await job.fail(text(error), job.job.attempts or attempts) is not None
+            failure = await job.fail(error, job.job.attempts or attempts)
+            return failure is not None and failure.retry_in is not None
         except StarlingError as problem:
             if problem.code == "session-expired":
                 return True
@@ -191,28 +217,33 @@ class Queue:
 
     async def work(
         self,
-        function: Callable[..., Awaitable[str]],
+        function: Callable[..., Awaitable[str | None] | str | None],
         timeout: float | None = None,
         attempts: int | None = None,
         *,
         concurrency: int = 1,
         limit: float | None = None,
         keep: float | None = None,
+        backoff: Backoff = None,
+        on_failure: Callable[[JobFailure], object] | None = None,
     ) -> int:
         """Calls the function for each job, until no job has arrived for `timeout` seconds. Returns the number of stored results.
 
-        The function receives the job's text, and a `CurrentJob` if it has a second parameter. It returns the result. If it raises, the job
-        returns to the queue, and `work` raises, too. A job may run again if its worker died or lost its connection.
+        The function receives the job's text, and a `CurrentJob` if it has a second parameter. It returns a string or None. If it
+        raises, the job returns to the queue, and `work` raises, too. A job may run again if its worker died or lost its connection.
+        Failures go to the logger "starling".
 
-        - attempts: continue if the function raises. The job is retried after 1, 2, 4 … seconds. After this many attempts, `failed` lists
-          it.
+        - attempts: continue if the function raises. After this many attempts, or a `PermanentError`, `failed` lists the job.
         - concurrency: the number of jobs that run at the same time.
         - limit: the seconds that an attempt may take.
         - keep: the seconds for which results are kept. The default is a week.
+        - backoff: the seconds before the first, second and later retries. The last number repeats. The default is 1, 2, 4 … 300.
+        - on_failure: called with a `JobFailure` after each failed attempt, for example to tell an error tracker.
 
-        A job's own options override `attempts`, `limit` and `keep`.
+        A job's own options override `attempts`, `limit`, `keep` and `backoff`.
         """
-        return await self.do_work(Asynchronous(function), Rules(timeout, attempts, concurrency, limit, keep))
+        rules = Rules(timeout, attempts, concurrency, limit, keep, backoff, on_failure and awaited(on_failure))
+        return await self.do_work(Asynchronous(function), rules)
 
     async def do_work(self, function: Function, rules: Rules) -> int:
         """Implements `work`. After the first SIGTERM it finishes the running jobs and returns."""
@@ -248,28 +279,27 @@ class Queue:
             if (after := page.next) is None:
                 return found
 
-    async def retry(self, id: int) -> int | None:
+    async def retry(self, id: int | str) -> int | None:
         """Adds a failed job again, with its options. Returns its new id.
 
         Returns None if there is no such job, or if another job with the same `unique` key is waiting or running. In the second case the job
         stays among the failed ones.
         """
         try:
-            done = await self._sessions.do(Transaction(retried(self._spaces, id), 0.0))
+            done = await self._sessions.do(Transaction(retried(self._spaces, job_id(id)), 0.0))
         except StarlingError as error:
             if error.code != "statement-failed":
                 raise
             return None
         return next((new for new in done.results if isinstance(new, int)), None) if done else None
 
-    async def delete(self, id: int) -> bool:
+    async def delete(self, id: int | str) -> bool:
         """Deletes a waiting, delayed or failed job. Returns False if there is no such job, or if it is running."""
-        hidden = await self._sessions.cluster.ask(Reservations(self._spaces.jobs, id - 1, 1))
-        is_gone = id in hidden and await self._sessions.do(Complete(hidden[id]))
-        if is_gone or await self._sessions.do(Remove(self._spaces.jobs, id)) is not None:
-            key = take_if_any(self._spaces.control, "unique", str, id)
-            await self._sessions.do(Transaction([transaction(key)], 0.0))
-            return True
-        options = take_if_any(self._spaces.control, "options", id, ANY, ANY, ANY)
-        given_up = transaction(options, guard=take(self._spaces.failed, str(id), str, str))
-        return await self._sessions.do(Transaction([given_up], 0.0)) is not None
+        return await deleting.delete(self._sessions, self._spaces, job_id(id))
+
+    async def clear(self) -> int:
+        """Deletes all waiting, delayed and failed jobs, and frees their unique keys. Returns the number of deleted jobs.
+
+        Running jobs, results and schedules stay.
+        """
+        return await deleting.clear(self._sessions, self._spaces)

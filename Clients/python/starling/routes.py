@@ -10,11 +10,15 @@ from .operations import (
     Cancel,
     Complete,
     Count,
+    CountAll,
     Done,
     EndSession,
     Event,
     Found,
+    Hidden,
     KeepAlive,
+    Locate,
+    Located,
     Now,
     OpenSession,
     Operation,
@@ -25,7 +29,7 @@ from .operations import (
     Remove,
     Renew,
     Replace,
-    Reservations,
+    SpaceCounts,
     Take,
     TakeAll,
     Transaction,
@@ -60,7 +64,11 @@ def request(operation: Operation[Any], session: int = 0) -> tuple[str, str, Body
             return "POST", f"{_space(space)}/tuples/{id}/renew", {"lease": lease}
         case Transaction(alternatives, timeout):
             return "POST", "/v1/statements", {"alternatives": alternatives, "timeout": timeout}
-        case Reservations(space, after, limit):
+        case Locate(space, id):
+            return "GET", f"{_space(space)}/tuples/{id}", None
+        case CountAll(space):
+            return "GET", f"{_space(space)}/counts", None
+        case Hidden(space, after, limit):
             return "POST", f"{_space(space)}/hidden", {"after": str(after), "limit": limit}
         case Complete(reservation):
             return "POST", f"/v1/reservations/{reservation}/complete", None
@@ -93,8 +101,13 @@ def result(operation: Operation[Any], answer: Body, position: str) -> Any:
             return Page(tuples, int(answer["next"]) if "next" in answer else None)
         case Replace() | Renew() | Complete():
             return True
-        case Reservations():
-            return {int(found["id"]): int(found["reservation"]) for found in answer["tuples"] if "reservation" in found}
+        case Hidden():
+            return [_located(found) for found in answer["tuples"]]
+        case Locate():
+            return _located(answer)
+        case CountAll():
+            visible, reserved = ({group["fields"]: group[kind] for group in answer["groups"]} for kind in ("visible", "reserved"))
+            return SpaceCounts(visible, reserved, answer["held"])
         case Count():
             return answer["count"]
         case Now():
@@ -131,6 +144,11 @@ def _page(operation: TakeAll | ReadAll) -> Body:
 
 def _found(answer: Body) -> Found:
     return Found(int(answer["id"]), tuple(from_json(field) for field in answer["tuple"]))
+
+
+def _located(answer: Body) -> Located:
+    reservation = int(answer["reservation"]) if "reservation" in answer else None
+    return Located(*_found(answer), "caller" in answer, reservation, answer.get("until", 0.0))
 
 
 def _outcome(answer: Body | None) -> Found | int | None:

@@ -7,6 +7,7 @@
 from datetime import UTC, datetime
 from typing import Any, NamedTuple
 
+from .attempts import log
 from .cron import Cron
 from .held import Held
 from .jobs import Job, Spaces
@@ -74,15 +75,20 @@ class Schedules:
         # All runs that were missed while no worker was running become one run.
         try:
             following = Cron.read(schedule.cron, schedule.zone).next(datetime.fromtimestamp(max(due, now) / 1000, UTC))
-        except ValueError:
+        except ValueError as error:
             # Another machine may know the time zone.
+            log.error("schedule %r of queue %r is left to other workers: %s", schedule.name, self.spaces.queue, error)
             await held.end(lambda: held.session.release(UNKNOWN))
             return
-        await held.finish_unless_done(
-            read(self.spaces.control, "schedule", *schedule),
-            write(self.spaces.jobs, *job.fields),
-            tick(self.spaces, id, milliseconds(following)),
-        )
+        same, following_tick = read(self.spaces.control, "schedule", *schedule), tick(self.spaces, id, milliseconds(following))
+        steps = [same, write(self.spaces.jobs, *job.fields), following_tick]
+        if (key := job.option("unique", str)) is None:
+            await held.finish_unless_done(*steps)
+            return
+        skip = transaction(same, following_tick, guard=read(self.spaces.control, "unique", key, int))
+        done = await held._finish_with([skip, transaction(*steps, write(self.spaces.control, "unique", key, id_of(2)))])
+        if done and done.alternative == 0:
+            log.warning("schedule %r of queue %r skips a run, because the previous one has not ended", schedule.name, self.spaces.queue)
 
     async def now(self) -> datetime:
         """Returns the cluster's time, which it reads from the id of a new tuple."""

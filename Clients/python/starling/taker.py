@@ -1,6 +1,15 @@
-"""Takes the jobs of a queue, the most urgent first."""
+"""Takes the jobs of a queue, the most urgent first.
+
+A waiting transaction outlives its worker until the session ends. So a worker goes through three stages, and a dead one neither keeps jobs
+from the others for long, nor uses up their attempts:
+
+1. It looks for a job that is there already, and starts it in the same request.
+2. It waits for a short time, holds a job, and starts it when it has arrived.
+3. It waits until there is a job, and leaves it in the queue. All idle workers wake up then, so this stage is only for quiet times.
+"""
 
 import asyncio
+import math
 import os
 import socket
 import time
@@ -8,7 +17,7 @@ import time
 from .errors import StarlingError
 from .held import Held
 from .held_job import HeldJob
-from .jobs import RUNNING, Spaces
+from .jobs import PRIORITIES, RUNNING, Spaces
 from .operations import Done, Found, Transaction
 from .schedules import Schedules
 from .session import Session
@@ -18,10 +27,14 @@ from .templates import ANY
 
 # Seconds after which a worker checks whether a paused queue was resumed.
 PAUSED = 2.0
-# Indices into `alternatives`.
-PAUSE, JOBS, TICK = 0, range(1, 5), 5
+# The longest wait of the second stage.
+HOLDING = 1.0
+# The longest text of a job that is copied to its running record in a separate request.
+COPIED = 16_384
+# Indices into `alternatives`. The others are jobs.
+PAUSE, TICK = 0, 1
 # The first alternatives, for a request that must stay small. It does not wait, so the next request can look for the others.
-URGENT = slice(4)
+URGENT = slice(5)
 
 
 class Taker:
@@ -32,15 +45,17 @@ class Taker:
         self.worker = f"{socket.gethostname()} {os.getpid()}"
         self.turns = 0
         self.known: dict[tuple[bool, bool], list[Alternative]] = {}
+        kinds: list[tuple[object, ...]] = [("tick", int, int), ("job", str), *(("job", str, priority, dict) for priority in PRIORITIES)]
+        self.watching = [transaction(guard=read(spaces.jobs, *kind)) for kind in kinds]
 
-    def alternatives(self, is_large: bool = False) -> list[Alternative]:
-        """Returns the alternatives in order of priority. The first matches a pause, and the last a schedule that is due.
+    def alternatives(self, begins: bool) -> list[Alternative]:
+        """Returns the alternatives in order of priority. A schedule that is due comes before all jobs, so that no backlog stops it.
 
-        - is_large: the next job leaves no room for the steps that start it, so they follow in a separate request.
+        - begins: whether to include the steps that start the job.
         """
         self.turns += 1
         # Alternate between plain jobs and jobs with options, so that neither kind starves.
-        key = (self.turns % 2 == 0, is_large)
+        key = (self.turns % 2 == 0, begins)
         if key not in self.known:
             self.known[key] = self._alternatives(*key)
         return self.known[key]
@@ -50,8 +65,8 @@ class Taker:
         running = self.spaces.running
         return [take_if_any(running, id, ANY, ANY, ANY), write(running, id, self.worker, what, "", lease=RUNNING)]
 
-    def _alternatives(self, is_plain_last: bool, is_large: bool) -> list[Alternative]:
-        steps = [] if is_large else self.beginning(id_of(0), bound("what"))
+    def _alternatives(self, is_plain_last: bool, begins: bool) -> list[Alternative]:
+        steps = self.beginning(id_of(0), bound("what")) if begins else []
 
         def job(*more: object) -> Alternative:
             return transaction(*steps, guard=hold(self.spaces.jobs, "job", bind("what", str), *more))
@@ -60,39 +75,70 @@ class Taker:
         # The id of this tuple contains the cluster's time.
         now = write(self.spaces.control, "now", lease=1)
         tick = transaction(now, guard=hold(self.spaces.jobs, "tick", int, int))
-        return [transaction(guard=read(self.spaces.control, "paused")), job("high", dict), *middle, job("low", dict), tick]
+        return [transaction(guard=read(self.spaces.control, "paused")), tick, job("high", dict), *middle, job("low", dict)]
 
     async def take(self, timeout: float | None) -> HeldJob | None:
         """Waits for a job. Returns None if none arrives within the timeout."""
-        began = time.monotonic()
-        is_large = False
+        if timeout is not None and not timeout >= 0:
+            raise ValueError(f"timeout must be a number of seconds, or None for forever, not {timeout}")
+        end = time.monotonic() + (math.inf if timeout is None else timeout)
+
+        def left() -> float:
+            return max(0.0, end - time.monotonic())
+
         while True:
-            try:
-                asked = Transaction(self.alternatives(is_large), timeout).later(time.monotonic() - began)
-                session, done = await self.sessions.begin(asked, holds=True, undo=self.put_back)
-            except StarlingError as error:
-                if error.code not in ("statement-failed", "tuple-too-large") or is_large:
-                    raise
-                is_large = True
-                continue
+            session, done = await self.look()
+            if done is None and left():
+                self.sessions.give_back(session)
+                session, done = await self.ask(min(HOLDING, left()), begins=False)
             if job := await self.receive(session, done):
-                if is_large:
+                if done and len(done.results) == 1:
                     await self.begin(job)
                 return job
-            if done is None:
+            if done and done.alternative == TICK:
+                continue
+            if not left():
                 return None
-            if done.alternative == PAUSE:
-                left = PAUSED if timeout is None else min(PAUSED, timeout - (time.monotonic() - began))
-                if left <= 0:
-                    return None
-                await asyncio.sleep(left)
+            if done:
+                await asyncio.sleep(min(PAUSED, left()))
+            elif not await self.watch(left()):
+                return None
+
+    async def watch(self, timeout: float) -> bool:
+        """Waits until there is a job or a tick. Returns False if none arrives in time."""
+        # With `holds`, the request is repeated if its session expires, for example because the machine slept.
+        session, done = await self.sessions.begin(Transaction(self.watching, timeout), holds=True)
+        session.let_go()
+        self.sessions.give_back(session)
+        return done is not None
+
+    async def look(self) -> tuple[Session, Done | None]:
+        """Takes and starts a job that is there already."""
+        try:
+            return await self.ask(0.0, begins=True)
+        except StarlingError as error:
+            if error.code not in ("statement-failed", "tuple-too-large"):
+                raise
+        # A large job leaves no room for the steps that start it.
+        return await self.ask(0.0, begins=False)
+
+    async def ask(self, timeout: float, begins: bool) -> tuple[Session, Done | None]:
+        return await self.sessions.begin(Transaction(self.alternatives(begins), timeout), holds=True, undo=self.put_back)
 
     async def begin(self, job: HeldJob) -> None:
-        """Starts a large job that is already held."""
+        """Starts a job that is already held."""
+        steps = self.beginning(job.id, job.job.what if len(job.job.what) <= COPIED else "")
+        beginning = self.sessions.go_on(job.session.do(Transaction([transaction(*steps)], 0.0)))
+
+        async def release() -> None:
+            # The running record must be written before it is removed.
+            await asyncio.wait({beginning})
+            await job.release()
+
         try:
-            done = await job.session.do(Transaction([transaction(*self.beginning(job.id, ""))], 0.0))
+            done = await asyncio.shield(beginning)
         except BaseException:
-            self.sessions.go_on(job.release())
+            self.sessions.go_on(release())
             raise
         job.has_died = bool(done and done.results[1])
 
@@ -104,7 +150,7 @@ class Taker:
     async def receive(self, session: Session, done: Done | None) -> HeldJob | None:
         """Returns the job in a reply, or None. The job then owns the session."""
         if done and isinstance(found := done.results[0], Found):
-            if done.alternative in JOBS:
+            if done.alternative > TICK:
                 return HeldJob(self.sessions, session, self.spaces, found, has_died=any(done.results[1:2]))
             if done.alternative == TICK and isinstance(now := done.results[1], int):
                 await self.schedules.due(Held(self.sessions, session, self.spaces.jobs, found, found.fields), now >> 16)

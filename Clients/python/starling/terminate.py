@@ -1,10 +1,14 @@
 """Lets workers finish their running jobs after SIGTERM."""
 
 import contextlib
+import os
 import signal
 import threading
 from collections.abc import Callable, Iterator
 from typing import Any
+
+# Seconds that a program has to clean up after its last worker has returned.
+CLEANING = 10.0
 
 
 class Termination:
@@ -16,15 +20,17 @@ class Termination:
 
     @contextlib.contextmanager
     def later(self, stop: Callable[[], object]) -> Iterator[None]:
-        """Inside the block, the first SIGTERM calls `stop`, and ends the program only when the last such block ends.
+        """Inside the block, the first SIGTERM calls `stop`. A second one ends the program at once.
 
-        A second SIGTERM ends it at once. This does nothing if the program has its own handler, or outside the main thread, which alone can
-        install handlers.
+        When the last such block has ended, the program has some seconds to clean up. It exits if it enters another block. This does
+        nothing if the program has its own handler, or outside the main thread, which alone can install handlers.
         """
         is_ours = signal.getsignal(signal.SIGTERM) in (signal.SIG_DFL, self.handle)
         if not is_ours or threading.current_thread() is not threading.main_thread():
             yield
             return
+        if self.was_told and not self.stops:
+            raise SystemExit(128 + signal.SIGTERM)
         block = object()
         self.stops[block] = stop
         signal.signal(signal.SIGTERM, self.handle)
@@ -35,7 +41,9 @@ class Termination:
             if not self.stops:
                 signal.signal(signal.SIGTERM, signal.SIG_DFL)
                 if self.was_told:
-                    signal.raise_signal(signal.SIGTERM)
+                    timer = threading.Timer(CLEANING, os.kill, (os.getpid(), signal.SIGTERM))
+                    timer.daemon = True
+                    timer.start()
 
     def handle(self, number: int, _: Any) -> None:
         """Handles the first SIGTERM."""

@@ -3,26 +3,26 @@
 import asyncio
 import math
 import time
-from collections.abc import Coroutine
+from collections.abc import Awaitable, Callable, Coroutine
 from dataclasses import dataclass
 from typing import Any, Protocol
 
+from .attempts import LONGEST_PAUSE, JobFailure, log
 from .current_job import CurrentJob
-from .errors import StarlingError
+from .errors import PermanentError, StarlingError
+from .functions import CLEANING
 from .held_job import HeldJob
-from .jobs import check_attempts, check_seconds, text
+from .jobs import Backoff, check_attempts, check_seconds, pauses
 from .taker import URGENT, Taker
 
 # The maximum length of a result whose request also takes the next job. That request repeats the result for each kind of job.
 SMALL = 4096
 # Seconds by which a failed job may return later than planned.
 LATE = 0.2
-# Seconds for which an interrupted function may clean up before its job is released.
-CLEANING = 3.0
 
 
 class Function(Protocol):
-    """Computes the result of a job. It must end soon after it is cancelled."""
+    """Computes the result of a job. It ends within a few seconds after it is cancelled."""
 
     # Whether the function takes a `CurrentJob` in addition to the job's text.
     wants_job: bool
@@ -39,12 +39,15 @@ class Rules:
     concurrency: int
     limit: float | None
     keep: float | None
+    backoff: Backoff = None
+    on_failure: Callable[[JobFailure], Awaitable[object]] | None = None
 
     def __post_init__(self) -> None:
         """Raises ValueError for invalid options."""
         check_attempts(self.attempts)
         check_seconds("limit", self.limit)
         check_seconds("keep", self.keep)
+        pauses(self.backoff)
         if not isinstance(self.concurrency, int) or self.concurrency < 1:
             raise ValueError(f"concurrency must be a positive integer, not {self.concurrency!r}")
 
@@ -59,6 +62,8 @@ class Work:
         self.returning = 0.0
         self.stopping = asyncio.Event()
         self.error: Exception | None = None
+        # The last exception of a function that `fail` has raised.
+        self.raised: Exception | None = None
 
     def stop(self) -> None:
         """Stops taking jobs. `run` returns after the running ones."""
@@ -94,7 +99,7 @@ class Work:
                     return await held.release()
                 self.busy += 1
                 try:
-                    held = await self.do(held)
+                    held = await self.do_unless_lost(held)
                 except BaseException:
                     # This does nothing if the job has already ended.
                     self.put_back(held)
@@ -133,11 +138,25 @@ class Work:
                 stopping.cancel()
         return None
 
+    async def do_unless_lost(self, held: HeldJob) -> HeldJob | None:
+        """Like `do`, but goes on if the job's session has expired, for example because the machine slept."""
+        try:
+            return await self.do(held)
+        except StarlingError as error:
+            # The function's own use of the client may raise the same error.
+            if error.code != "session-expired" or error is self.raised:
+                raise
+            log.warning("job %d of queue %r has returned, because this worker was silent for too long", held.id, held.spaces.queue)
+            self.put_back(held)
+            return None
+
     async def do(self, held: HeldJob) -> HeldJob | None:
         """Runs a job. Returns the next job if the same request has taken one."""
         attempts = held.job.attempts or self.rules.attempts
-        if held.has_died and attempts and await held.count_death(attempts):
-            return None
+        if held.has_died and attempts:
+            await self.report(await held.count_death(attempts))
+            if held.is_over:
+                return None
         limit = held.job.limit or self.rules.limit
         held.sessions.heartbeat.limit(held.session, limit)
         job = await CurrentJob.of(held) if self.function.wants_job else None
@@ -154,41 +173,60 @@ class Work:
                 job.is_late = True
             running.cancel()
             await self.fail(held, TimeoutError(f"it took longer than its limit of {limit:g} s"), attempts)
-            # The function may ignore the cancellation.
+            # The function may be cleaning up.
             await asyncio.wait({running})
             return None
         if running.cancelled():
             await held.release()
             return None
         if isinstance(error := running.exception(), Exception):
-            await self.fail(held, error, attempts)
+            await self.fail(held, error, 1 if isinstance(error, PermanentError) else attempts)
             return None
         return await self.store(held, running.result(), attempts)
 
     async def fail(self, held: HeldJob, error: Exception, attempts: int | None) -> None:
         """Counts the failed attempt. Without a limit on attempts, releases the job and raises the error."""
         if attempts is None:
+            attempt = await held.attempt()
             await held.release()
+            await self.report(held.failure(error, attempt, 0.0))
+            self.raised = error
             raise error
-        if pause := await held.fail(text(error), attempts):
-            self.returning = max(self.returning, time.monotonic() + pause + LATE)
+        if failure := await held.fail(error, attempts, pauses(self.rules.backoff)):
+            # A worker with a timeout waits only for retries that come soon.
+            if failure.retry_in is not None and failure.retry_in <= LONGEST_PAUSE:
+                self.returning = max(self.returning, time.monotonic() + failure.retry_in + LATE)
+            await self.report(failure)
+
+    async def report(self, failure: JobFailure) -> None:
+        """Logs a failed attempt, and calls the program's hook."""
+        failure.log()
+        try:
+            if self.rules.on_failure:
+                await self.rules.on_failure(failure)
+        except Exception:
+            log.exception("on_failure has failed for job %d of queue %r", failure.id, failure.queue)
 
     async def store(self, held: HeldJob, result: object, attempts: int | None) -> HeldJob | None:
         """Stores the result, and ends the job. Returns the next job if the same request has taken one."""
+        result = "" if result is None else result
         try:
             if self.stopping.is_set() or not isinstance(result, str) or len(result) > SMALL:
                 self.done += await held.store(result, self.rules.keep)
                 return None
-            urgent = self.taker.alternatives()[URGENT]
+            urgent = self.taker.alternatives(begins=True)[URGENT]
             is_new, following = await held.store_and_take(result, self.rules.keep, urgent, self.taker.receive)
             self.done += is_new
             return following
         except (StarlingError, TypeError, ValueError) as error:
             if not held.is_over:
-                # The result cannot be stored.
-                await self.fail(held, error, attempts)
+                # The function has done its work, and another attempt would give an invalid result again.
+                await self.fail(held, error, attempts and 1)
                 return None
-            # Another worker has the job by now, or the job was marked as failed.
-            if isinstance(error, StarlingError) and (error.code == "session-expired" or (error.is_final and attempts)):
-                return None
-            raise
+            if not (isinstance(error, StarlingError) and error.is_final):
+                raise
+            # The result was refused, and the job was marked as failed.
+            await self.report(held.failure(error, await held.attempt(), None))
+            if attempts is None:
+                raise
+            return None

@@ -20,17 +20,19 @@ from .names import Name, server_at
 from .operations import (
     Acknowledge,
     Count,
+    CountAll,
     EndSession,
     Event,
     Fields,
+    Hidden,
     KeepAlive,
+    Locate,
     Now,
     OpenSession,
     Operation,
     Place,
     Read,
     ReadAll,
-    Reservations,
 )
 from .server import Contact, Server
 
@@ -184,7 +186,7 @@ def request(operation: Operation[Any], place: Place | None) -> tuple[int, bytes,
     match operation:
         case KeepAlive(session):
             return KEEP_ALIVE, u64(session), None
-        case Read() | ReadAll() | Count() | Now() | Reservations():
+        case Read() | ReadAll() | Count() | Now() | Hidden() | Locate() | CountAll():
             return QUERY, b"\0" + binary.duration(operation.timeout) + binary.operation(operation), None
         case OpenSession():
             session = random.randrange(1, 1 << 64)

@@ -67,7 +67,24 @@ class Player:
         self.queues[queue] = self.client.queue(queue)
         is_plain = isinstance(self.client, starling.Client)
         function = self.do if is_plain else self.do_asynchronously
-        return await self.call(self.queues[queue].work, function, attempts=attempts, concurrency=concurrency)
+        return await self.call(self.queues[queue].work, function, attempts=attempts, concurrency=concurrency, on_failure=self.report)
+
+    def report(self, failure):
+        self.say({"failure": [failure.attempt, failure.retry_in is None, failure.headers.get("trace")]})
+
+    async def state(self, queue, job):
+        state = await self.call(self.client.queue(queue).state, job)
+        times = [state.added_at, state.due_at, state.started_at, state.finished_at]
+        return [state.status, state.attempts, state.result, state.error, state.traceback, [time is not None for time in times]]
+
+    async def counts(self, queue):
+        return [*await self.call(self.client.queue(queue).counts)][:4]
+
+    async def clear(self, queue):
+        return await self.call(self.client.queue(queue).clear)
+
+    async def schedule(self, queue, cron, job, options):
+        await self.call(self.client.queue(queue).schedule, "schedule", cron, job, **options)
 
     async def stop(self, queue):
         self.queues.pop(queue).stop()
@@ -94,7 +111,9 @@ class Player:
             time.sleep(job.get("waits", 0))
         if job.get("fails"):
             raise ValueError(job["name"])
-        return job["name"]
+        if job.get("permanent"):
+            raise starling.PermanentError(job["name"])
+        return None if job.get("nothing") else job["name"]
 
     async def do_asynchronously(self, text):
         result = self.do(text, waits=False)

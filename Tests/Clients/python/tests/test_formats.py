@@ -4,7 +4,22 @@ import unittest
 from starling import ANY, Symbol, between, prefix, regex, steps
 from starling.binary import Expressions, operation, value
 from starling.binary_reader import Reader
-from starling.operations import Count, Read, ReadAll, Release, Remove, Renew, Replace, Reservations, Take, TakeAll, Transaction, Write
+from starling.operations import (
+    Count,
+    CountAll,
+    Hidden,
+    Locate,
+    Read,
+    ReadAll,
+    Release,
+    Remove,
+    Renew,
+    Replace,
+    Take,
+    TakeAll,
+    Transaction,
+    Write,
+)
 from starling.templates import template_json, tuple_json, typed
 from starling.values import from_json, to_json
 
@@ -47,7 +62,9 @@ OPERATIONS = {
         [steps.transaction(steps.write("b", steps.bound("x")), guard=steps.take("a", steps.bind("x")))], 0.0
     ),
     "release 7 in 5 s": Release(7, 5),
-    "10 hidden of b behind 258": Reservations("b", 258, 10),
+    "10 hidden of b behind 258": Hidden("b", 258, 10),
+    "counts of b": CountAll("b"),
+    "locate 258 in b": Locate("b", 258),
     "statement, hold any x from a, write x + 1 to b in 5 s": Transaction(
         [steps.transaction(steps.write("b", steps.bound("x", plus=1), delay=5), guard=steps.hold("a", steps.bind("x")))], 0.0
     ),
@@ -77,7 +94,7 @@ class FormatTests(unittest.TestCase):
 
     def test_hidden_tuples_are_read_as_the_page_says(self):
         reply = Reader(bytes.fromhex(PAGE["nil, 258, held by ann for 5 s as 259"]))
-        self.assertEqual(reply.reply(Reservations("b", 0, 10), ""), {258: 259})
+        self.assertEqual(reply.reply(Hidden("b", 0, 10), ""), [(258, (None,), True, 259, 5.0)])
 
     def test_templates_have_types_ranges_and_nil(self):
         self.assertEqual(

@@ -1,4 +1,6 @@
 import asyncio
+import contextlib
+import functools
 import os
 import signal
 import sys
@@ -7,7 +9,7 @@ import time
 import unittest
 from unittest import mock
 
-from starling import StarlingError, functions, plain
+from starling import StarlingError, functions, plain, terminate
 from starling.portal import Portal
 from starling.terminate import termination
 
@@ -80,11 +82,36 @@ class PlainWorkTests(unittest.TestCase):
         self.assertEqual([each.job for each in self.queue.failed()], ["slow", "slow"])
         self.assertEqual(signal.getsignal(signal.SIGURG), signal.SIG_DFL)
 
+    def test_a_function_that_catches_errors_cannot_catch_its_time_limit(self):
+        self.enterContext(mock.patch.object(functions, "CLEANING", 0.2))
+        released = threading.Event()
+        self.addCleanup(released.set)
+
+        def function(job, caught):
+            while job == "slow" and not released.is_set():
+                with contextlib.suppress(caught):
+                    time.sleep(0.01)
+            if caught is BaseException:
+                released.set()
+
+        for caught in (Exception, BaseException):
+            self.queue.add("slow", limit=0.05)
+            quick = self.queue.add("quick")
+            with self.subTest(caught), self.assertLogs("starling", "ERROR") as logs:
+                self.queue.work(functools.partial(function, caught=caught), timeout=0, attempts=1)
+                self.assertEqual(self.queue.state(quick).status, "done")
+            self.assertEqual(any("goes on without it" in line for line in logs.output), caught is BaseException)
+
+    def test_the_hook_for_failures_can_use_the_client(self):
+        id, states = self.queue.add("job"), []
+        self.queue.work(lambda _: str(1 / 0), timeout=0, attempts=1, on_failure=lambda failure: states.append(self.queue.state(failure.id)))
+        self.assertEqual([(state.id, state.status) for state in states], [(id, "failed")])
+
     def test_another_thread_stops_it(self):
         threading.Timer(0.05, self.queue.stop).start()
         self.assertEqual(self.queue.work(lambda job: job), 0)
 
-    def test_the_first_sigterm_stops_it_and_takes_effect_then(self):
+    def test_the_first_sigterm_stops_it_and_leaves_time_to_clean_up(self):
         self.queue.add_all(["a", "b"])
 
         def function(job):
@@ -93,10 +120,12 @@ class PlainWorkTests(unittest.TestCase):
             self.assertEqual(signal.getsignal(signal.SIGTERM), signal.SIG_DFL)
             return job
 
-        with mock.patch.object(signal, "raise_signal") as end:
+        self.addCleanup(setattr, termination, "was_told", False)
+        with mock.patch.object(threading, "Timer") as timer:
             self.assertEqual(self.queue.work(function), 1)
-        end.assert_called_once_with(signal.SIGTERM)
-        termination.was_told = False
+        timer.assert_called_once_with(terminate.CLEANING, os.kill, (os.getpid(), signal.SIGTERM))
+        with self.assertRaises(SystemExit):
+            self.queue.work(function)
         self.assertEqual(self.memory.all("q jobs"), [["job", "b"]])
 
     def test_a_programs_own_handler_of_sigterm_stays(self):

@@ -5,7 +5,7 @@ import unittest
 from datetime import UTC, datetime
 from unittest import mock
 
-from starling import NoMatch, held_job, steps
+from starling import NoMatch, attempts, steps
 from starling.errors import StarlingError
 from starling.operations import Cancel, OpenSession, Transaction
 
@@ -18,7 +18,7 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
         self.client = connect(self.memory)
         self.addAsyncCleanup(self.client.close)
         self.queue = self.client.queue("q")
-        self.enterContext(mock.patch.object(held_job, "PAUSE", 0.001))
+        self.enterContext(mock.patch.object(attempts, "PAUSE", 0.001))
         self.enterContext(mock.patch.object(self.client._sessions.heartbeat, "start"))
         # As fast as the tests.
         time = asyncio.create_task(self.go_on())
@@ -115,12 +115,12 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
         self.assert_clean()
 
     async def test_whatever_a_job_does_it_ends_and_the_next_one_is_done(self):
-        ids = [await self.queue.add(job) for job in ("nothing", "surrogate", "surrogate result", "large", "good")]
+        ids = [await self.queue.add(job) for job in ("number", "surrogate", "surrogate result", "large", "good")]
 
         async def function(job):
             if job == "surrogate":
                 raise ValueError("\ud83d")
-            return {"good": "done", "surrogate result": "\ud83d", "large": "x" * (1 << 20)}.get(job)
+            return {"number": 5, "good": "done", "surrogate result": "\ud83d", "large": "x" * (1 << 20)}.get(job)
 
         self.assertEqual(await self.queue.work(function, timeout=0, attempts=2), 1)
         self.assertEqual(await self.queue.result(ids[-1]), "done")

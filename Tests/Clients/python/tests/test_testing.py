@@ -1,0 +1,96 @@
+"""The client for tests, as programs use it, and what it shows of workers."""
+
+import asyncio
+import json
+import unittest
+from unittest import mock
+
+from starling import PermanentError, between, functions, prefix, testing
+
+
+class TestingTests(unittest.TestCase):
+    def setUp(self):
+        self.client = self.enterContext(testing.connect())
+        self.queue = self.client.queue("mail")
+
+    def test_delays_retries_and_schedules_follow_the_clock_of_the_test(self):
+        id = self.queue.add("ann", delay=3600, attempts=2, backoff=86_400)
+        self.queue.schedule("digest", "@weekly", "digest", unique="digest")
+        done = []
+
+        def send(job, current):
+            if job == "ann" and current.attempt == 1:
+                raise ConnectionError("away")
+            done.append(job)
+
+        self.queue.work(send, timeout=0)
+        self.assertEqual(self.queue.state(id).status, "delayed")
+        self.client.advance(3600)
+        self.queue.work(send, timeout=0)
+        self.assertIn("in send", self.queue.state(id).traceback)
+        self.client.advance(7 * 86_400)
+        self.queue.work(send, timeout=0)
+        self.assertEqual(sorted(done), ["ann", "digest"])
+        self.assertEqual(self.queue.counts(), (0, 0, 0, 0, False))
+
+    def test_attempts_are_counted_across_long_pauses(self):
+        id = self.queue.add("ann", attempts=3, backoff=20 * 86_400)
+        for _ in range(3):
+            self.queue.work(mock.Mock(side_effect=ValueError), timeout=0)
+            self.client.advance(20 * 86_400)
+        self.assertEqual((self.queue.state(id).status, self.queue.state(id).attempts), ("failed", 3))
+
+    def test_an_invalid_result_or_a_permanent_error_does_not_run_the_function_again(self):
+        self.queue.add_all(["dict", "hopeless"], attempts=3)
+        function = mock.Mock(side_effect=[{"sent": True}, PermanentError("no such address")])
+        with self.assertLogs("starling") as logs:
+            self.queue.work(function, timeout=0, on_failure=mock.Mock(side_effect=OSError("the tracker is away")))
+        self.assertEqual((function.call_count, len(self.queue.failed()), len(logs.output)), (2, 2, 4))
+
+    def test_ids_may_be_strings(self):
+        id = json.loads(json.dumps(str(self.queue.add("ann"))))
+        self.assertEqual(self.queue.state(id).status, "waiting")
+        with self.assertRaisesRegex(ValueError, "a job's id must be"):
+            self.queue.state(float(id))
+        self.assertTrue(self.queue.delete(id))
+
+    def test_a_unique_key_that_has_outlived_its_job_can_be_freed(self):
+        for free in (self.queue.delete, lambda _: self.queue.clear()):
+            id = self.queue.add("report", unique="report")
+            self.client.space("mail jobs").take_all("job", str, str, dict)
+            free(id)
+            self.assertEqual(self.client.space("mail control").count("unique", str, int), 0)
+
+    def test_invalid_options_are_refused(self):
+        for options in ({"backoff": -1}, {"backoff": "1"}, {"backoff": [1e9]}, {"headers": {"a": 1}}, {"headers": {"a": "x" * 9000}}):
+            with self.subTest(options), self.assertRaisesRegex((ValueError, TypeError), next(iter(options))):
+                self.queue.add("ann", **options)
+
+    def test_spaces_locks_and_counters_work(self):
+        space = self.client.space("photos")
+        space.write("cat.png", 900)
+        space.write("cat.png", 640)
+        self.assertEqual(space.pop(prefix("cat"), between(1, 800)), ("cat.png", 640))
+        self.assertIsNone(space.read("dog.png", int, timeout=0.02))
+        with self.client.lock("db"):
+            self.assertIsNone(self.client.lock("db").acquire(0))
+        self.assertEqual([self.client.counter("visits").add(), self.client.counter("visits").add(4)], [1, 5])
+
+
+class AsyncTestingTests(unittest.IsolatedAsyncioTestCase):
+    async def test_a_worker_goes_on_if_a_function_ignores_its_cancellation(self):
+        self.enterContext(mock.patch.object(functions, "CLEANING", 0.05))
+        released = asyncio.Event()
+
+        async def stubborn(job):
+            while job == "slow" and not released.is_set():
+                try:
+                    await released.wait()
+                except asyncio.CancelledError:
+                    continue
+
+        async with testing.connect_async() as client:
+            queue = client.queue("mail")
+            await queue.add_all(["slow", "quick"], limit=0.2, attempts=1)
+            self.assertEqual(await queue.work(stubborn, timeout=0), 1)
+            released.set()
