@@ -65,6 +65,14 @@ export interface Settings {
     requestTimeout?: number;
     /** The time without a heartbeat after which this process's held tuples return to their spaces. Default: 30. */
     sessionTimeout?: number;
+    /** Gets a line for each failed attempt of a job. Default: `console`. */
+    logger?: Logger;
+}
+
+/** The part of `console`, pino or winston that this client uses. */
+export interface Logger {
+    warn(message: string, ...details: any[]): unknown;
+    error(message: string, ...details: any[]): unknown;
 }
 
 /**
@@ -85,6 +93,9 @@ export declare class StarlingError extends Error {
     /** The minimum seconds before the next attempt, if the cluster is overloaded. */
     readonly retryAfter?: number;
 }
+
+/** Throw this in a job's function to end its retries. The job fails at once, and the worker goes on. */
+export declare class PermanentError extends Error {}
 
 interface Tuplespace {
     /** Returns the space with this name. This sends no request: the first write creates a space. */
@@ -159,7 +170,7 @@ export interface Paging {
     signal?: AbortSignal;
 }
 
-/** Hides a new tuple for `delay` seconds, or until the time `at` (a number means seconds since 1970). The maximum is 366 days from now. */
+/** Hides a new tuple for `delay` seconds, or until the time `at` (a number means seconds since 1970). `delay` is at most 366 days, and `at` 10 years ahead. */
 export interface Later {
     delay?: number;
     at?: Date | number;
@@ -313,6 +324,53 @@ export interface JobOptions {
     keep?: number;
     /** A chain of queues. Each result becomes a job in the next queue. The last queue stores its result under the first job's id. */
     then?: string | readonly string[];
+    /** The seconds before the first, second and later retries. The last number repeats. Default: 1, 2, 4 … 300. */
+    backoff?: number | readonly number[];
+    /** Strings that the worker gets with the job, such as the id of a trace. */
+    headers?: { readonly [name: string]: string };
+}
+
+/** A job's id. `JSON.stringify` refuses bigints, and a number would lose digits. So write `String(id)` into JSON: all methods accept that string. */
+export type JobId = bigint | string;
+
+/** Where a job stands. `JSON.stringify` writes its id as a string. */
+export interface JobState {
+    readonly id: bigint;
+    /** `delayed` includes the wait for a retry. A job is `unknown` if it never existed, was deleted or retried, or if its result has expired. */
+    readonly status: "waiting" | "delayed" | "running" | "done" | "failed" | "unknown";
+    /** The attempts so far, including a running or successful one. */
+    readonly attempts: number;
+    /** The job's text, until it is done. */
+    readonly job?: string;
+    readonly addedAt?: Date;
+    /** When a delayed job can start. */
+    readonly dueAt?: Date;
+    /** When the running attempt began. */
+    readonly startedAt?: Date;
+    /** When the job was done, or failed. */
+    readonly finishedAt?: Date;
+    /** The worker of a running job. */
+    readonly worker?: string;
+    readonly progress?: string;
+    readonly result?: string;
+    /** The error of the last failed attempt. */
+    readonly error?: string;
+    /** The stack of that error. */
+    readonly traceback?: string;
+}
+
+/** A failed attempt, as `onFailure` gets it. */
+export interface JobFailure {
+    readonly queue: string;
+    readonly id: bigint;
+    readonly job: string;
+    readonly headers: { readonly [name: string]: string };
+    /** The number of the attempt, starting at 1. */
+    readonly attempt: number;
+    /** What the function threw, or a string if its worker died. */
+    readonly error: unknown;
+    /** The seconds until the retry, or null if the job has failed for good. */
+    readonly retryIn: number | null;
 }
 
 export interface FailedJob {
@@ -334,6 +392,8 @@ export interface Schedule {
 export interface HeldJob extends Held<[string, Pattern<string>]> {
     /** The number of this attempt, starting at 1. Only `work` sets it. */
     readonly attempt: number;
+    /** The headers that the job was added with. */
+    readonly headers: { readonly [name: string]: string };
     /** Aborted when another worker has the job, or the job has exceeded its `limit`. In that case the result will be discarded. */
     readonly signal: AbortSignal;
     /** Reports the job's progress, which `queue.progress` returns. */
@@ -341,7 +401,7 @@ export interface HeldJob extends Held<[string, Pattern<string>]> {
 }
 
 export interface WorkOptions extends Waiting {
-    /** Continues if `make` throws. The job is retried after 1, 2, 4 … seconds. After this many attempts, `failed` lists it. */
+    /** Continues if `make` throws. After this many attempts, or a `PermanentError`, `failed` lists the job. */
     attempts?: number;
     /** The number of jobs that run at the same time. Default: 1. */
     concurrency?: number;
@@ -349,6 +409,10 @@ export interface WorkOptions extends Waiting {
     limit?: number;
     /** The seconds for which results are kept. Default: a week. */
     keep?: number;
+    /** The seconds before the first, second and later retries. The last number repeats. Default: 1, 2, 4 … 300. */
+    backoff?: number | readonly number[];
+    /** Called after each failed attempt, for example to tell an error tracker. */
+    onFailure?: (failure: JobFailure) => unknown;
 }
 
 /** A work queue whose jobs are done even if workers or servers die. Jobs and results are strings; use JSON for structured data. */
@@ -366,17 +430,21 @@ export interface Queue {
      */
     ask(job: string, options?: Waiting): Promise<string | null>;
     /** Returns the result of a job, or null if there is none within the timeout. */
-    result(id: bigint, options?: Waiting): Promise<string | null>;
+    result(id: JobId, options?: Waiting): Promise<string | null>;
     /** Returns the progress that the job last reported, or null if it is not running. */
-    progress(id: bigint): Promise<string | null>;
+    progress(id: JobId): Promise<string | null>;
+    /** Returns whether the job is waiting, delayed, running, done or failed, with its attempts, times and last error. */
+    state(id: JobId): Promise<JobState>;
+    /** Returns the numbers of jobs. `delayed` includes those that wait for a retry. */
+    counts(): Promise<{ waiting: number; delayed: number; running: number; failed: number; isPaused: boolean }>;
 
     /**
      * Adds the job on a cron schedule, as in `schedule("report", "0 7 * * mon-fri", "weather", { zone: "Europe/Berlin" })`.
      *
      * You can call this at every start of your program: an identical schedule changes nothing, and a different one with the same name replaces the old one. If
-     * runs were missed while no worker was running, the job runs once.
+     * runs were missed while no worker was running, the job runs once. With `unique`, a run is skipped while the previous one is waiting or running.
      */
-    schedule(name: string, cron: string, job: string, options?: JobOptions & { zone?: string }): Promise<void>;
+    schedule(name: string, cron: string, job: string, options?: JobOptions & { zone?: string; unique?: string }): Promise<void>;
     /** Removes a schedule. Resolves to false if it does not exist. */
     unschedule(name: string): Promise<boolean>;
     schedules(): Promise<Schedule[]>;
@@ -388,7 +456,7 @@ export interface Queue {
      * After `stop`, or after SIGTERM if the program has no handler of its own, it finishes the running jobs and ends.
      * @returns the number of stored results
      */
-    work(make: (job: string, held: HeldJob) => string | Promise<string>, options?: WorkOptions): Promise<number>;
+    work(make: (job: string, held: HeldJob) => string | null | void | Promise<string | null | void>, options?: WorkOptions): Promise<number>;
     /** Makes all `work` calls of this object end after their running jobs. */
     stop(): void;
     /** Stops all workers from taking jobs until `resume`, including those of other programs. */
@@ -401,9 +469,11 @@ export interface Queue {
      * Adds a failed job again, with its options.
      * @returns its new id, or null if there is no such job, or if another job with the same `unique` key is waiting or running
      */
-    retry(id: bigint): Promise<bigint | null>;
+    retry(id: JobId): Promise<bigint | null>;
     /** Deletes a waiting, delayed or failed job. Resolves to false if there is no such job, or if it is running. */
-    delete(id: bigint): Promise<boolean>;
+    delete(id: JobId): Promise<boolean>;
+    /** Deletes all waiting, delayed and failed jobs, and frees their unique keys. Returns their number. Running jobs, results and schedules stay. */
+    clear(): Promise<number>;
 
     /**
      * Takes the next job, which stays hidden while this process is alive. End it with `finish` or `fail`. Resolves to null if no job arrives within the
@@ -411,12 +481,12 @@ export interface Queue {
      */
     take(options?: Waiting): Promise<HeldJob | null>;
     /** Atomically stores the result and ends the job. Resolves to false if the job already has a result, or has returned to the queue. */
-    finish(job: Held<[string, Pattern<string>]>, result: string): Promise<boolean>;
+    finish(job: Held<[string, Pattern<string>]>, result?: string): Promise<boolean>;
     /**
      * Records a failed attempt. The job is retried later, unless it has failed `attempts` times. If `signal` is aborted, it is retried at once.
      * @returns whether the job will be retried
      */
-    fail(job: Held<[string, Pattern<string>]>, error: string, attempts: number, signal?: AbortSignal): Promise<boolean>;
+    fail(job: Held<[string, Pattern<string>]>, error: unknown, attempts: number, signal?: AbortSignal): Promise<boolean>;
 }
 
 export interface Counter {

@@ -1,7 +1,7 @@
 // Runs the requests of the suite in Tests/Clients with this library. Input and output have one JSON object on each line.
 import { createInterface } from "node:readline";
 
-import { connect } from "./index.js";
+import { connect, PermanentError } from "./index.js";
 import { Pattern } from "./lib/templates.js";
 import { decode, encodeTuple } from "./lib/values.js";
 
@@ -47,8 +47,19 @@ const actions = {
     },
     work({ queue, attempts, concurrency }) {
         queues.set(queue, client.queue(queue));
-        return queues.get(queue).work(work, { attempts: attempts ?? undefined, concurrency });
+        const onFailure = ({ attempt, retryIn, headers }) => say({ failure: [attempt, retryIn === null, headers.trace ?? null] });
+        return queues.get(queue).work(work, { attempts: attempts ?? undefined, concurrency, onFailure });
     },
+    async state({ queue, job }) {
+        const { status, attempts, result, error, traceback, addedAt, dueAt, startedAt, finishedAt } = await client.queue(queue).state(job);
+        return [status, attempts, result ?? null, error ?? null, traceback ?? null, [addedAt, dueAt, startedAt, finishedAt].map(Boolean)];
+    },
+    async counts({ queue }) {
+        const { waiting, delayed, running, failed } = await client.queue(queue).counts();
+        return [waiting, delayed, running, failed];
+    },
+    clear: ({ queue }) => client.queue(queue).clear(),
+    schedule: ({ queue, cron, job, options }) => client.queue(queue).schedule("schedule", cron, job, options),
     stop({ queue }) {
         queues.get(queue).stop();
         return null;
@@ -84,14 +95,15 @@ const actions = {
 
 /** Runs a job, whose JSON text describes its behaviour. */
 async function work(text) {
-    const { name, dies, computes = 0, waits = 0, fails } = JSON.parse(text);
+    const { name, dies, computes = 0, waits = 0, fails, permanent, nothing } = JSON.parse(text);
     say({ begun: name });
     if (dies) process.kill(process.pid, "SIGKILL");
     // Block the event loop.
     for (const end = Date.now() + computes * 1000; Date.now() < end; );
     await new Promise((resolve) => setTimeout(resolve, waits * 1000));
     if (fails) throw new Error(name);
-    return name;
+    if (permanent) throw new PermanentError(name);
+    return nothing ? undefined : name;
 }
 
 async function follow(subscription, events) {

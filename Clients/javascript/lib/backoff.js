@@ -1,5 +1,5 @@
 /**
- * Capped exponential back-off with jitter, for the attempts of one request. It must be self-contained, because `thread.js` sends its source to a thread.
+ * Capped exponential back-off with jitter, for the attempts of one request. It must be self-contained, because `script/thread-source` copies it to a thread.
  * @returns {(retryAfter?: number, servers?: number) => number} the seconds to wait after a failed attempt.
  *     `retryAfter`: the minimum, if the cluster is overloaded. `servers`: otherwise each of them is tried at once, and the pause doubles after each round
  */
@@ -22,7 +22,7 @@ export function backoff() {
 
 /**
  * Returns the seconds that a response asks the client to wait because of overload, or undefined if another server or the next leader may answer at once. It
- * must be self-contained, because `thread.js` sends its source to a thread.
+ * must be self-contained, because `script/thread-source` copies it to a thread.
  * @param {number} status
  * @param {string | null} header `Retry-After`
  * @param {{ code?: string, error?: string } | undefined} json

@@ -3,6 +3,7 @@ import { Counter } from "./counter.js";
 import { isCode, StarlingError } from "./errors.js";
 import { Limiter } from "./limiter.js";
 import { Lock } from "./lock.js";
+import { checkOptions } from "./options.js";
 import { Queue } from "./queue.js";
 import { Servers } from "./servers.js";
 import { Session } from "./session.js";
@@ -13,6 +14,7 @@ import { decodeResults, encodeTransaction } from "./transactions.js";
 /** @typedef {import("./transactions.js").Alternative} Alternative */
 /** @typedef {import("./session.js").FailureTuple} FailureTuple */
 /** @typedef {import("./addresses.js").Found} Found */
+/** @typedef {Record<"warn" | "error", (message: string, ...details: any[]) => unknown>} Logger */
 
 /** The spaces and transactions of a client or of one session. */
 export class Tuplespace {
@@ -31,6 +33,7 @@ export class Tuplespace {
      * @param {{ timeout?: number, key?: string, signal?: AbortSignal }} options
      */
     async run(alternatives, { timeout = 0, ...options } = {}) {
+        checkOptions("run", options, ["timeout", "key", "signal"]);
         const body = encodeTransaction(/** @type {readonly Alternative[]} */ ([alternatives].flat()), timeout);
         try {
             return decodeResults((await this.store.change("POST", "/v1/statements", body, { wait: timeout, ...options })).json);
@@ -39,11 +42,19 @@ export class Tuplespace {
             throw error;
         }
     }
-
 }
 
 /** A client of one cluster. Create one with `connect`. */
 export class Client extends Tuplespace {
+    /**
+     * @param {Store} store
+     * @param {Logger} logger
+     */
+    constructor(store, logger = console) {
+        super(store);
+        this.logger = logger;
+    }
+
     /** @param {string} name */
     queue(name) {
         return new Queue(this, name);
@@ -53,7 +64,8 @@ export class Client extends Tuplespace {
      * @param {string} name
      * @param {{ holder?: string, lease?: number }} options
      */
-    lock(name, { holder, lease } = {}) {
+    lock(name, { holder, lease, ...others } = {}) {
+        checkOptions("lock", others, ["holder", "lease"]);
         return new Lock(this.store, this.space("locks"), name, holder, lease);
     }
 
@@ -61,7 +73,8 @@ export class Client extends Tuplespace {
      * @param {string} name
      * @param {{ candidate?: string, lease?: number }} options
      */
-    election(name, { candidate, lease } = {}) {
+    election(name, { candidate, lease, ...others } = {}) {
+        checkOptions("election", others, ["candidate", "lease"]);
         return this.lock(`leader of ${name}`, { holder: candidate, lease });
     }
 
@@ -88,7 +101,8 @@ export class Client extends Tuplespace {
      * Opens a separate session, which stays open until it is ended.
      * @param {{ timeout?: number, leaving?: readonly FailureTuple[] }} options `leaving`: the tuples that the cluster writes if this process dies
      */
-    async openSession({ timeout = this.store.sessionTimeout, leaving = [] } = {}) {
+    async openSession({ timeout = this.store.sessionTimeout, leaving = [], ...others } = {}) {
+        checkOptions("openSession", others, ["timeout", "leaving"]);
         return new TupleSession(this.store.servers, await Session.open(this.store.servers, timeout, leaving));
     }
 }
@@ -132,6 +146,7 @@ export class TupleSession extends Tuplespace {
  * @property {string} [token]
  * @property {number} [requestTimeout]
  * @property {number} [sessionTimeout]
+ * @property {Logger} [logger]
  */
 
 /**
@@ -140,10 +155,11 @@ export class TupleSession extends Tuplespace {
  */
 export async function connect(settings = {}) {
     const options = typeof settings === "string" ? { address: settings } : settings;
+    checkOptions("connect", options, ["address", "clientFile", "token", "requestTimeout", "sessionTimeout", "logger"]);
     const { addresses, cluster, token, requestTimeout } = await find(options);
     const servers = new Servers(addresses, { token: options.token ?? token, requestTimeout: options.requestTimeout ?? requestTimeout ?? 10 });
     await servers.meet(cluster);
-    return new Client(new Store(servers, options.sessionTimeout ?? 30));
+    return new Client(new Store(servers, options.sessionTimeout ?? 30), options.logger);
 }
 
 /**

@@ -5,7 +5,7 @@ const LONGEST_TIMER = 2 ** 31 - 1;
 
 /**
  * Returns monotonic milliseconds, which are the same in all threads. On Linux this clock stops while the machine sleeps. The function must be self-contained,
- * because `thread.js` sends its source to a thread.
+ * because `script/thread-source` copies it to a thread.
  * @returns {number}
  */
 export const steady = () => (typeof process === "object" && process.hrtime?.bigint ? Number(process.hrtime.bigint()) / 1e6 : performance.timeOrigin + performance.now());

@@ -5,9 +5,15 @@ import { StarlingError } from "./errors.js";
 const SHORT = new Map([
     ["@hourly", "0 * * * *"],
     ["@daily", "0 0 * * *"],
+    ["@midnight", "0 0 * * *"],
     ["@weekly", "0 0 * * 0"],
     ["@monthly", "0 0 1 * *"],
+    ["@yearly", "0 0 1 1 *"],
+    ["@annually", "0 0 1 1 *"],
 ]);
+const OFFSET = /^(?:UTC|GMT)?([+-])(\d\d?)(?::?([0-5]\d))?$/i;
+/** The names of three letters in the tz database. `Intl` knows more, such as IST, but they are ambiguous, and Python does not know them. */
+const ABBREVIATIONS = "CET EET EST GMT HST MET MST PRC ROC ROK UCT UTC WET".split(" ");
 /** @type {{ name: string, least: number, most: number, words?: string }[]} */
 const FIELDS = [
     { name: "minute", least: 0, most: 59 },
@@ -125,11 +131,18 @@ function numbers(field, { name, least, most, words }) {
 /** A time zone. Local times are represented as ms since 1970, as if they were in UTC. */
 class Zone {
     #format;
+    /** The offset in milliseconds, for a zone that has no format. */
+    #fixed = 0;
 
-    /** @param {string} name */
+    /** @param {string} name a name of the tz database in any case, or a fixed offset such as +05:30 or UTC-3 */
     constructor(name) {
+        const [, sign, hours, minutes = "0"] = OFFSET.exec(name) ?? [];
+        if (sign && Number(hours) <= 14) {
+            this.#fixed = (sign === "-" ? -60_000 : 60_000) * (60 * Number(hours) + Number(minutes));
+            return;
+        }
         try {
-            if (!name) throw new RangeError("no name");
+            if (!name || sign || (name.length === 3 && !ABBREVIATIONS.includes(name.toUpperCase()))) throw new RangeError("not in the tz database");
             const parts = /** @type {const} */ ({ year: "numeric", month: "numeric", day: "numeric", hour: "numeric", minute: "numeric", second: "numeric" });
             this.#format = new Intl.DateTimeFormat("en-US", { ...parts, timeZone: name, hourCycle: "h23" });
         } catch (cause) {
@@ -142,6 +155,7 @@ class Zone {
      * @param {number} time
      */
     offset(time) {
+        if (!this.#format) return this.#fixed;
         const shown = Object.fromEntries(this.#format.formatToParts(time).map(({ type, value }) => [type, Number(value)]));
         return Date.UTC(shown.year, shown.month - 1, shown.day, shown.hour, shown.minute, shown.second) - (time - (time % 1000));
     }

@@ -4,7 +4,7 @@
  * Returns a factory of `fetch` functions that connect to one IP address. They send the URL's name in `Host`, and check the certificate against it. Node's own
  * `fetch` shares its connections among all addresses of a name, so a client could neither notice nor avoid a dead one.
  *
- * The function must be self-contained, because `thread.js` sends its source to a thread.
+ * The function must be self-contained, because `script/thread-source` copies it to a thread.
  * @param {any} http `node:http`
  * @param {any} https `node:https`
  * @param {any} zlib `node:zlib`

@@ -30,3 +30,8 @@ export const isCode = (error, ...codes) => error instanceof StarlingError && cod
  * @param {unknown} error
  */
 export const retryAfterOf = (error) => (error instanceof StarlingError ? error.retryAfter : undefined);
+
+/** Throw this in a job's function to end its retries. The job fails at once, and the worker goes on. */
+export class PermanentError extends Error {
+    name = "PermanentError";
+}

@@ -1,16 +1,14 @@
+import { attemptSteps, describe, lastFailedAttempt, LONGEST_PAUSE, pauseAfter } from "./attempts.js";
 import { later, now, since } from "./clock.js";
 import { isCode, StarlingError } from "./errors.js";
 import { Held } from "./held.js";
-import { describe, failureSteps, KEPT, readJob, resultSteps, traces } from "./job.js";
+import { failureSteps, readJob, resultSteps, traces } from "./job.js";
 import { promptSignal } from "./lease.js";
 import { onAbort } from "./signals.js";
 import { any, bind, bound, idOf } from "./templates.js";
 import { encodeTransaction } from "./transactions.js";
 
-/** Seconds before the first retry of a failed job, and the maximum. The delay doubles with each failure. */
-const PAUSE = 1;
-const LONGEST_PAUSE = 300;
-
+/** @typedef {import("./attempts.js").JobFailure} JobFailure */
 /** @typedef {import("./job.js").Spaces} Spaces */
 /** @typedef {import("./transactions.js").Step} Step */
 
@@ -37,6 +35,8 @@ export class HeldJob extends Held {
         this.#client = client;
         this.#spaces = spaces;
         this.job = readJob(found.tuple);
+        /** The headers that the job was added with, such as the id of a trace. */
+        this.headers = this.job.headers;
         this.hasDied = hasDied;
     }
 
@@ -174,62 +174,57 @@ export class HeldJob extends Held {
      * Counts a failed attempt. The job is retried later, unless it has used all its attempts.
      * @param {unknown} error
      * @param {number} attempts
-     * @param {{ atOnce?: boolean }} options
-     * @returns {Promise<number | null>} the seconds until the retry, or null if the job has used all its attempts
+     * @param {readonly number[]} backoff the pauses before retries
      */
-    async fail(error, attempts, { atOnce = false } = {}) {
-        const reason = describe(error);
-        let count;
+    async fail(error, attempts, backoff = this.job.backoff) {
+        const failure = await this.#count(error, attempts, backoff);
+        if (failure.retryIn !== null) await this.#releaseAfter(failure.retryIn);
+        return failure;
+    }
+
+    /**
+     * Counts the death of the previous worker as a failed attempt. The job is still held, unless that was its last attempt.
+     * @param {number} attempts
+     */
+    async countDeath(attempts) {
+        return await this.#count("its worker died", attempts, [0]);
+    }
+
+    /** Sets `attempt` from the number of failed attempts. */
+    async countAttempts() {
+        this.attempt = 1 + ((await lastFailedAttempt(this.#client, this.#spaces, this.id))?.number ?? 0);
+    }
+
+    /**
+     * Describes the failure of this attempt.
+     * @param {unknown} error
+     * @param {number | null} retryIn
+     * @returns {JobFailure}
+     */
+    failure(error, retryIn) {
+        return { queue: this.#spaces.queue, id: this.id, job: this.job.what, headers: this.headers, attempt: this.attempt, error, retryIn };
+    }
+
+    /**
+     * Records a failed attempt, and marks the job as failed if that was its last one.
+     * @param {unknown} error
+     * @param {number} attempts
+     * @param {readonly number[]} backoff
+     */
+    async #count(error, attempts, backoff) {
+        let failure;
         try {
-            count = await this.#count(reason);
+            await this.countAttempts();
+            failure = this.failure(error, this.attempt < attempts ? pauseAfter(this.attempt, backoff) : null);
+            // If this session has expired, the next worker counts the attempt.
+            await this.hold.session.change("POST", "/v1/statements", encodeTransaction([{ steps: attemptSteps(this.#spaces, failure) }]));
         } catch (problem) {
             // Otherwise the job would stay hidden for as long as this program runs.
             await this.release().catch(() => {});
             throw problem;
         }
-        if (count >= attempts) {
-            await this.#giveUp(reason);
-            return null;
-        }
-        const pause = atOnce ? 0 : Math.min(PAUSE * 2 ** (count - 1), LONGEST_PAUSE);
-        await this.#releaseAfter(pause);
-        return pause;
-    }
-
-    /**
-     * Counts the death of the previous worker as a failed attempt.
-     * @param {number} attempts
-     * @returns {Promise<boolean>} whether it was the last attempt, so that the job has failed
-     */
-    async countDeath(attempts) {
-        const reason = "its worker died";
-        try {
-            if ((await this.#count(reason)) < attempts) return false;
-        } catch (problem) {
-            await this.release().catch(() => {});
-            throw problem;
-        }
-        await this.#giveUp(reason);
-        return true;
-    }
-
-    /** Sets `attempt` from the number of failed attempts. */
-    async countAttempts() {
-        this.attempt = 1 + (await this.#errors.count([`${this.id}`, any(String)]));
-    }
-
-    get #errors() {
-        return this.#client.space(this.#spaces.name("errors"));
-    }
-
-    /**
-     * Records a failed attempt.
-     * @param {string} reason
-     * @returns {Promise<number>} the number of failed attempts
-     */
-    async #count(reason) {
-        await this.#errors.writeTuple([`${this.id}`, reason], { lease: KEPT.errors });
-        return await this.#errors.count([`${this.id}`, any(String)]);
+        if (failure.retryIn === null) await this.#giveUp(describe(error));
+        return failure;
     }
 
     /** @param {string} reason */

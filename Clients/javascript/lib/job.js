@@ -11,6 +11,7 @@ import { encodeText, encodeTuple } from "./values.js";
 //     ["tick", schedule's id, due]           in `NAME jobs`, hidden until the schedule is due
 //     [job's id, result]                     in `NAME results`, one for each job
 //     [job's id, error]                      in `NAME errors`, one for each failed attempt
+//     [job's id, attempt, error, traceback]  in `NAME errors`, too, except from workers of earlier releases
 //     [job's id, what, error]                in `NAME failed`, for a job that has used all its attempts
 //     [job's id, worker, what, progress]     in `NAME running`, while a worker holds the job
 //     ["unique", key, job's id]              in `NAME control`, while a job with this key is waiting or running
@@ -18,15 +19,19 @@ import { encodeText, encodeTuple } from "./values.js";
 //     ["schedule", name, cron, zone, what, options], ["paused"]     in `NAME control`
 
 /** Seconds for which each kind of tuple is kept. */
-export const KEPT = { results: 7 * 86_400, errors: 86_400, failed: 90 * 86_400, running: 7 * 86_400 };
+export const KEPT = { results: 7 * 86_400, errors: 7 * 86_400, failed: 90 * 86_400, running: 7 * 86_400 };
 export const PRIORITIES = ["high", "normal", "low"];
 /** The bytes that one transaction can use for texts. The rest of its 1 MiB is left for the other fields. */
 const MOST_BYTES = 2 ** 20 - 512;
+/** The most bytes of a job's headers, and the longest pause before a retry. */
+const HEADER_BYTES = 8192;
+export const LONGEST_BACKOFF = 30 * 86_400;
+export const JOB_OPTIONS = ["priority", "attempts", "limit", "keep", "unique", "then", "backoff", "headers"];
 
 /** @typedef {"jobs" | "results" | "errors" | "failed" | "running" | "control"} Part */
 /** @typedef {import("./transactions.js").Step} Step */
 /** @typedef {{ attempts?: number, limit?: number, keep?: number, unique?: string, then?: string | readonly string[] }} Options */
-/** @typedef {Options & { priority?: string }} JobOptions */
+/** @typedef {Options & { priority?: string, backoff?: number | readonly number[], headers?: Record<string, string> }} JobOptions */
 
 /** The names of a queue's spaces. */
 export class Spaces {
@@ -66,11 +71,51 @@ export function checkSeconds(name, seconds) {
 }
 
 /**
+ * Returns the option `backoff` as a list. Throws if it is invalid.
+ * @param {number | readonly number[]} backoff
+ */
+export function pauses(backoff = []) {
+    const list = [backoff].flat();
+    if (!list.every((pause) => typeof pause === "number" && pause >= 0 && pause <= LONGEST_BACKOFF)) throw malformed("backoff must be seconds from 0 to 30 days, or a list of them", backoff);
+    return list;
+}
+
+/**
+ * Returns a copy of the option `headers`. Throws if it is invalid.
+ * @param {Record<string, string>} headers
+ */
+function checkedHeaders(headers) {
+    const entries = Object.entries(headers ?? {});
+    const isPlain = Object.prototype.toString.call(headers) === "[object Object]";
+    if (!isPlain || !entries.every(([, text]) => typeof text === "string")) throw malformed("headers must be an object of strings", headers);
+    const size = new TextEncoder().encode(entries.flat().join("")).length;
+    if (size > HEADER_BYTES) throw malformed(`headers have at most ${HEADER_BYTES} bytes`, size);
+    return entries.length ? Object.fromEntries(entries) : undefined;
+}
+
+/**
+ * Accepts a job's id also as a string, the form in which it survives JSON.
+ * @param {unknown} id
+ */
+export function jobId(id) {
+    if (typeof id === "number" && !Number.isSafeInteger(id)) throw malformed("a number is too small for a job's id: pass a bigint or a string", id);
+    if (!["bigint", "string", "number"].includes(typeof id) || !/^\d{1,18}$/.test(`${id}`)) throw malformed("a job's id must be a bigint or its decimal string", id);
+    return BigInt(`${id}`);
+}
+
+/**
+ * Lets `JSON.stringify` write the object, with its id as a string.
+ * @template {{ id: bigint }} Thing
+ * @param {Thing} thing
+ */
+export const withJSON = (thing) => Object.defineProperty(thing, "toJSON", { value: () => ({ ...thing, id: `${thing.id}` }) });
+
+/**
  * Decodes a job's tuple. Ignores options of the wrong type, because clients in other languages write options, too.
  * @param {readonly any[]} fields
  */
 export function readJob([, what, priority = "normal", options = {}]) {
-    const { attempts, limit, keep, unique, then, id } = options;
+    const { attempts, limit, keep, unique, then, id, backoff, headers } = options;
     /** @type {(value: any) => number | undefined} */
     const time = (value) => (typeof value === "number" && value > 0 ? value : undefined);
     return {
@@ -82,6 +127,8 @@ export function readJob([, what, priority = "normal", options = {}]) {
         keep: time(keep),
         unique: typeof unique === "string" ? unique : undefined,
         then: /** @type {string[]} */ (Array.isArray(then) ? then.filter((name) => typeof name === "string") : []),
+        backoff: /** @type {number[]} */ (Array.isArray(backoff) ? backoff.filter((pause) => typeof pause === "number") : []),
+        headers: /** @type {Record<string, string>} */ (Object.fromEntries(Object.entries(headers ?? {}).filter(([, text]) => typeof text === "string"))),
         /** The id under which the result is stored. */
         id: typeof id === "string" ? id : undefined,
     };
@@ -94,7 +141,7 @@ export function readJob([, what, priority = "normal", options = {}]) {
  * @param {unknown} what
  * @param {JobOptions} options
  */
-export function jobTuple(what, { priority = "normal", attempts, limit, keep, unique, then = [] } = {}) {
+export function jobTuple(what, { priority = "normal", attempts, limit, keep, unique, then = [], backoff, headers = {} } = {}) {
     if (typeof what !== "string") throw new StarlingError("malformed", `a job must be a string, such as the result of JSON.stringify(…), not ${typeof what}`);
     if (!PRIORITIES.includes(priority)) throw malformed(`priority must be one of ${PRIORITIES.join(", ")}`, priority);
     checkCount("attempts", attempts);
@@ -103,7 +150,8 @@ export function jobTuple(what, { priority = "normal", attempts, limit, keep, uni
     if (unique !== undefined && typeof unique !== "string") throw malformed("unique must be a string", unique);
     const chain = [then].flat();
     for (const queue of chain) if (typeof queue !== "string" || !queue) throw malformed("then must have names of queues", queue);
-    const all = { attempts, limit, keep, unique, then: chain.length ? chain : undefined };
+    const list = pauses(backoff);
+    const all = { attempts, limit, keep, unique, then: chain.length ? chain : undefined, backoff: list.length ? list : undefined, headers: checkedHeaders(headers) };
     const options = Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));
     return priority === "normal" && !Object.keys(options).length ? ["job", what] : ["job", what, priority, options];
 }
@@ -126,25 +174,26 @@ export function traces(spaces, id, { unique }) {
  * @param {Spaces} spaces
  * @param {bigint} id
  * @param {Job} job
- * @param {unknown} result
+ * @param {unknown} returned what the function returned. Null and undefined are stored as ""
  * @param {number} [keep]
  * @returns {Step[]}
  */
-export function resultSteps(spaces, id, job, result, keep = KEPT.results) {
-    if (typeof result !== "string") throw new TypeError(`a job's result must be a string, not ${result === null ? "null" : typeof result}`);
+export function resultSteps(spaces, id, job, returned, keep = KEPT.results) {
+    const result = returned ?? "";
+    if (typeof result !== "string") throw new TypeError(`a job's result must be a string or nothing, not ${typeof result}`);
     encodeText(result, "the job's result");
     const [next, ...then] = job.then;
-    const most = next === undefined ? MOST_BYTES : MOST_BYTES / 2;
+    const filed = job.id ?? `${id}`;
+    // The next job of a chain inherits all options but the unique key.
+    const inherited = Object.fromEntries(Object.entries(job.options).filter(([name]) => name !== "unique" && name !== "then"));
+    const options = { ...inherited, id: filed, ...(then.length ? { then } : {}) };
+    const most = next === undefined ? MOST_BYTES : Math.floor((MOST_BYTES - new TextEncoder().encode(encodeTuple([options])).length) / 2);
     const size = new TextEncoder().encode(result).length;
     if (size > most) throw new RangeError(`a job's result has at most ${most} bytes here, not ${size}: store it elsewhere, and return its name`);
-    const filed = job.id ?? `${id}`;
     const space = spaces.name("results");
     /** @type {Step[]} */
     const steps = [{ absent: { space, template: [filed, any(String)] } }, { write: { space, tuple: [filed, result], lease: job.keep ?? keep } }];
-    if (next !== undefined) {
-        const options = then.length ? { id: filed, then } : { id: filed };
-        steps.push({ write: { space: new Spaces(next).name("jobs"), tuple: ["job", result, job.priority, options] } });
-    }
+    if (next !== undefined) steps.push({ write: { space: new Spaces(next).name("jobs"), tuple: ["job", result, job.priority, options] } });
     return steps;
 }
 
@@ -196,19 +245,4 @@ export function retrying(spaces, id) {
         // The job has no options, or it failed at a worker of an earlier release.
         { guard: { take }, steps: [{ write: { space: jobs, tuple: ["job", bound("what")] } }] },
     ];
-}
-
-/**
- * Converts an error to a text that can be stored. Programs can throw anything, even values that have no text.
- * @param {unknown} error
- */
-export function describe(error) {
-    let text;
-    try {
-        text = String(error);
-    } catch {
-        text = "an error without a message";
-    }
-    // Replace lone surrogates, which cannot be stored.
-    return Array.from(text.slice(0, 2000)).slice(0, 1000).join("").replace(/\p{Surrogate}/gu, "\uFFFD");
 }

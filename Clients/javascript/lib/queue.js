@@ -1,6 +1,11 @@
+import { logFailure } from "./attempts.js";
+import { writeAll } from "./bulk.js";
+import { clear, deleteJob } from "./deleting.js";
 import { isCode, StarlingError } from "./errors.js";
 import { HeldJob } from "./held-job.js";
-import { jobTuple, readJob, retrying, Spaces, traces } from "./job.js";
+import { countsOf, stateOf } from "./job-state.js";
+import { JOB_OPTIONS, jobId, jobTuple, retrying, Spaces, withJSON } from "./job.js";
+import { checkOptions } from "./options.js";
 import { Schedules } from "./schedules.js";
 import { Taker } from "./taker.js";
 import { any, idOf } from "./templates.js";
@@ -14,6 +19,8 @@ import { Work } from "./work.js";
 
 /** The maximum number of jobs in one transaction. */
 const AT_ONCE = 500;
+const ADDING = [...JOB_OPTIONS, "delay", "at"];
+const WAITING = ["timeout", "signal"];
 
 /** A work queue that loses no job when a worker or server dies. `job.js` describes its tuples, and index.d.ts documents its methods. */
 export class Queue {
@@ -24,7 +31,7 @@ export class Queue {
     #works = /** @type {Set<Work>} */ (new Set());
 
     /**
-     * @param {import("./client.js").Tuplespace} client
+     * @param {import("./client.js").Client} client
      * @param {string} name
      */
     constructor(client, name) {
@@ -48,6 +55,7 @@ export class Queue {
      * @param {Options} options
      */
     async add(job, { delay, at, ...options } = {}) {
+        checkOptions("add", options, ADDING);
         const write = { write: { space: this.jobs, tuple: jobTuple(job, options), delay, at } };
         if (options.unique === undefined) return await this.#written([{ steps: [write] }]);
         const space = this.#spaces.name("control");
@@ -71,8 +79,10 @@ export class Queue {
      * @param {Options} options
      */
     async addAll(jobs, { delay, at, ...options } = {}) {
+        checkOptions("addAll", options, ADDING);
+        if (!Array.isArray(jobs)) throw new StarlingError("malformed", `addAll takes an array of jobs, not ${typeof jobs}`);
         if (options.unique !== undefined) throw new StarlingError("malformed", "jobs that are added at once cannot have the same unique key: add them one by one");
-        const written = await this.jobs.writeAll(jobs.map((job) => jobTuple(job, options)), { delay, at, atOnce: AT_ONCE });
+        const written = await writeAll(this.#client.store, this.jobs.name, jobs.map((job) => jobTuple(job, options)), { delay, at, atOnce: AT_ONCE });
         return written.map(({ id }) => id);
     }
 
@@ -81,7 +91,8 @@ export class Queue {
      * @param {Waiting} options
      * @returns {Promise<string | null>}
      */
-    async ask(job, { timeout = 60, signal } = {}) {
+    async ask(job, { timeout = 60, signal, ...others } = {}) {
+        checkOptions("ask", others, WAITING);
         const { id } = await this.jobs.writeTuple(jobTuple(job), { lease: timeout, signal });
         const answered = { guard: { take: { space: this.results, template: [`${id}`, any(String)] } } };
         const givenUp = { guard: { read: { space: this.#spaces.name("failed"), template: [`${id}`, any(String), any(String)] } } };
@@ -94,20 +105,29 @@ export class Queue {
     // MARK: Results and failures
 
     /**
-     * @param {bigint} id
+     * @param {bigint | string} id
      * @param {Waiting} [options]
      * @returns {Promise<string | null>}
      */
     async result(id, options) {
-        return (await this.results.read([`${id}`, any(String)], options))?.[1] ?? null;
+        return (await this.results.read([`${jobId(id)}`, any(String)], options))?.[1] ?? null;
     }
 
     /**
-     * @param {bigint} id
+     * @param {bigint | string} id
      * @returns {Promise<string | null>}
      */
     async progress(id) {
-        return (await this.#space("running").read([id, any(String), any(String), any(String)]))?.[3] ?? null;
+        return (await this.#space("running").read([jobId(id), any(String), any(String), any(String)]))?.[3] ?? null;
+    }
+
+    /** @param {bigint | string} id */
+    async state(id) {
+        return await stateOf(this.#client, this.#spaces, jobId(id));
+    }
+
+    async counts() {
+        return await countsOf(this.#client, this.#spaces);
     }
 
     /** Returns the jobs that have used all their attempts, the oldest first. */
@@ -115,19 +135,19 @@ export class Queue {
         const found = [];
         for (let after = /** @type {bigint | undefined} */ (undefined); ; ) {
             const page = await this.#space("failed").readAll([any(String), any(String), any(String)], { after });
-            for (const { fields } of page) found.push({ id: BigInt(fields[0]), job: fields[1], error: fields[2] });
+            for (const { fields } of page) found.push(withJSON({ id: BigInt(fields[0]), job: fields[1], error: fields[2] }));
             if (page.next === undefined) return found;
             after = page.next;
         }
     }
 
     /**
-     * @param {bigint} id
+     * @param {bigint | string} id
      * @returns {Promise<bigint | null>}
      */
     async retry(id) {
         try {
-            const done = await this.#client.run(retrying(this.#spaces, id));
+            const done = await this.#client.run(retrying(this.#spaces, jobId(id)));
             // Tuples that were taken have fields, and the new job has none.
             return done?.results.find((/** @type {any} */ result) => result && !result.fields)?.id ?? null;
         } catch (error) {
@@ -136,16 +156,13 @@ export class Queue {
         }
     }
 
-    /** @param {bigint} id */
+    /** @param {bigint | string} id */
     async delete(id) {
-        const removed = (await this.jobs.takeById(id)) ?? (await this.jobs.takeHidden(id));
-        if (removed) {
-            await this.#client.run({ steps: traces(this.#spaces, id, readJob(removed)) });
-            return true;
-        }
-        const take = { space: this.#spaces.name("failed"), template: [`${id}`, any(String), any(String)] };
-        const options = { space: this.#spaces.name("control"), template: ["options", id, any, any, any] };
-        return (await this.#client.run({ guard: { take }, steps: [{ "take-if-any": options }] })) !== null;
+        return await deleteJob(this.#client, this.#spaces, jobId(id));
+    }
+
+    async clear() {
+        return await clear(this.#client, this.#spaces);
     }
 
     // MARK: Schedules and pauses
@@ -157,6 +174,7 @@ export class Queue {
      * @param {import("./job.js").JobOptions & { zone?: string }} [options]
      */
     async schedule(name, cron, job, options) {
+        checkOptions("schedule", options, [...JOB_OPTIONS, "zone"]);
         await this.#schedules.set(name, cron, job, options);
     }
 
@@ -181,16 +199,17 @@ export class Queue {
 
     /** @param {Waiting} [options] */
     async take(options) {
+        checkOptions("take", options, WAITING);
         while (true) {
             const held = await this.#taker.take(options);
-            const attempts = held?.job.attempts;
-            if (!held?.hasDied || !attempts || !(await held.countDeath(attempts))) return held;
+            if (held?.hasDied && held.job.attempts) logFailure(this.#client.logger, await held.countDeath(held.job.attempts));
+            if (!held?.isOver) return held;
         }
     }
 
     /**
      * @param {Held} job
-     * @param {string} result
+     * @param {string} [result]
      */
     async finish(job, result) {
         const held = this.#ours(job);
@@ -205,14 +224,14 @@ export class Queue {
 
     /**
      * @param {Held} job
-     * @param {string} error
+     * @param {unknown} error
      * @param {number} attempts
      * @param {AbortSignal} [signal]
      */
     async fail(job, error, attempts, signal) {
         const held = this.#ours(job);
         try {
-            return (await held.fail(error, held.job.attempts ?? attempts, { atOnce: signal?.aborted })) !== null;
+            return (await held.fail(error, held.job.attempts ?? attempts, signal?.aborted ? [0] : undefined)).retryIn !== null;
         } catch (problem) {
             if (held.isLost) return true;
             throw problem;
@@ -232,7 +251,8 @@ export class Queue {
      * @param {import("./work.js").Rules} [rules]
      */
     async work(make, rules = {}) {
-        const work = new Work(this.#taker, make, rules);
+        checkOptions("work", rules, [...WAITING, "attempts", "concurrency", "limit", "keep", "backoff", "onFailure"]);
+        const work = new Work(this.#taker, make, rules, this.#client.logger);
         this.#works.add(work);
         try {
             return await untilTerminated(() => work.stop(), () => work.run());

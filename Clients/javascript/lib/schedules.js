@@ -1,5 +1,6 @@
 import { Cron } from "./cron.js";
-import { jobTuple } from "./job.js";
+import { timeOf } from "./job-state.js";
+import { jobTuple, withJSON } from "./job.js";
 import { any, idOf } from "./templates.js";
 
 /** Seconds until a schedule that this worker cannot parse is offered again. */
@@ -13,7 +14,7 @@ export class Schedules {
     #spaces;
 
     /**
-     * @param {import("./client.js").Tuplespace} client
+     * @param {import("./client.js").Client} client
      * @param {import("./job.js").Spaces} spaces
      */
     constructor(client, spaces) {
@@ -34,7 +35,7 @@ export class Schedules {
         const space = this.#spaces.name("control");
         const tuple = ["schedule", name, cron, zone, what, priority === "normal" ? others : { .../** @type {object} */ (others), priority }];
         const { id } = await this.#client.space(space).writeTuple(["now"], { lease: 1 });
-        const steps = [{ write: { space, tuple } }, this.#tick(idOf(1), times.next(time(id)))];
+        const steps = [{ write: { space, tuple } }, this.#tick(idOf(1), times.next(timeOf(id).getTime()))];
         await this.#client.run([{ guard: { read: { space, template: tuple } } }, { guard: { take: { space, template: named(name) } }, steps }, { steps }]);
     }
 
@@ -50,7 +51,7 @@ export class Schedules {
             const page = await space.readAll(named(any(String)), { after });
             for (const { id, fields } of page) {
                 const [, name, cron, zone, job, options] = fields;
-                found.push({ id, name, cron, zone, job, options });
+                found.push(withJSON({ id, name, cron, zone, job, options }));
             }
             if (page.next === undefined) return found;
             after = page.next;
@@ -73,12 +74,22 @@ export class Schedules {
         try {
             // All runs that were missed while no worker was running become one run.
             next = new Cron(cron, zone).next(Math.max(Number(due), now));
-        } catch {
+        } catch (error) {
+            // Another machine may know the time zone.
+            this.#client.logger.error(`starling: schedule "${name}" of queue "${this.#spaces.queue}" is left to other workers: ${error}`);
             return await tick.releaseAfter(NOT_UNDERSTOOD);
         }
         const tuple = Object.keys(options).length ? ["job", job, priority ?? "normal", others] : ["job", job];
         const read = { space: this.#spaces.name("control"), template: ["schedule", name, cron, zone, job, options] };
-        await tick.finishUnlessDone({ read }, { write: { space: this.#spaces.name("jobs"), tuple } }, this.#tick(schedule.id, next));
+        const following = this.#tick(schedule.id, next);
+        const steps = [{ read }, { write: { space: this.#spaces.name("jobs"), tuple } }, following];
+        if (typeof options.unique !== "string") return void (await tick.finishUnlessDone(...steps));
+        const skip = { guard: { read: { space: read.space, template: ["unique", options.unique, any(BigInt)] } }, steps: [{ read }, following] };
+        const done = await tick.finishAndHold([skip, { steps: [...steps, { write: { space: read.space, tuple: ["unique", options.unique, idOf(2)] } }] }]);
+        if (!done) return;
+        done.session.forget(done.sequence);
+        this.#client.store.giveBack(done.session);
+        if (done.reply.json.alternative === 0) this.#client.logger.warn(`starling: schedule "${name}" of queue "${this.#spaces.queue}" skips a run, because the previous one has not ended`);
     }
 
     /**
@@ -94,9 +105,3 @@ export class Schedules {
 
 /** @param {unknown} name */
 const named = (name) => ["schedule", name, any(String), any(String), any(String), any(Object)];
-
-/**
- * Returns the time when a tuple was written, by the cluster's clock.
- * @param {bigint} id
- */
-const time = (id) => Number(id >> 16n);

@@ -3,6 +3,7 @@ import { isCode, StarlingError } from "./errors.js";
 import { Events } from "./events.js";
 import { Held } from "./held.js";
 import { now, pause, since } from "./clock.js";
+import { checkOptions } from "./options.js";
 import { encodePage, page } from "./pages.js";
 import { encodeSeconds } from "./session.js";
 import { converted, encodeTemplate, equalTo } from "./templates.js";
@@ -11,6 +12,9 @@ import { decode, encodeText, encodeTuple } from "./values.js";
 /** @typedef {import("./store.js").Store} Store */
 /** @typedef {readonly unknown[]} Template */
 /** @typedef {{ signal?: AbortSignal, timeout?: number, consistency?: string }} Options */
+
+/** The options of all methods. Programs may pass one object to several of them. */
+const OPTIONS = ["timeout", "signal", "consistency", "lease", "key", "limit", "order", "after", "delay", "at", "from"];
 
 /** A named collection of tuples. index.d.ts documents its methods. */
 export class Space {
@@ -41,22 +45,10 @@ export class Space {
      * @param {readonly unknown[]} fields
      * @param {{ lease?: number, key?: string, signal?: AbortSignal }} options
      */
-    async writeTuple(fields, { lease, key, signal } = {}) {
+    async writeTuple(fields, { lease, key, signal, ...others } = {}) {
+        checkOptions("writeTuple", others, ["lease", "key", "signal", "timeout"]);
         const body = `{"tuple":${encodeTuple(fields)}${encodeSeconds("lease", lease)}}`;
         return written((await this.#store.change("POST", `${this.#path}/tuples`, body, { key, signal })).json);
-    }
-
-    /**
-     * Removes a delayed tuple.
-     * @param {bigint} id
-     * @returns {Promise<any[] | null>} null if there is no such tuple, or if it is held
-     */
-    async takeHidden(id) {
-        const page = await this.#store.read(`${this.#path}/hidden`, () => `{"limit":1,"after":"${id - 1n}"}`, {});
-        const [found] = page?.json.tuples ?? [];
-        if (!found?.reservation || BigInt(found.id) !== id) return null;
-        const isOurs = await isThere(this.#store.change("POST", `/v1/reservations/${found.reservation}/complete`));
-        return isOurs ? decode(found.tuple) : null;
     }
 
     /**
@@ -64,6 +56,7 @@ export class Space {
      * @param {import("./bulk.js").Options} [options]
      */
     async writeAll(tuples, options) {
+        checkOptions("writeAll", options, OPTIONS);
         return await writeAll(this.#store, this.name, tuples, options);
     }
 
@@ -72,7 +65,8 @@ export class Space {
      * @param {Template} template
      * @param {{ lease?: number, signal?: AbortSignal }} options
      */
-    async writeIfAbsent(fields, template, { lease, signal } = {}) {
+    async writeIfAbsent(fields, template, { lease, signal, ...others } = {}) {
+        checkOptions("writeIfAbsent", others, OPTIONS);
         const absent = `{"absent":{"space":${this.#name},"template":${encodeTemplate(template)}}}`;
         const write = `{"write":{"space":${this.#name},"tuple":${encodeTuple(fields)}${encodeSeconds("lease", lease)}}}`;
         try {
@@ -182,7 +176,8 @@ export class Space {
      * @param {Template} template
      * @param {Options} options
      */
-    async #find(template, { timeout = 0, consistency, signal } = {}) {
+    async #find(template, { timeout = 0, consistency, signal, ...others } = {}) {
+        checkOptions("read", others, OPTIONS);
         const start = `{"template":${encodeTemplate(template)}`;
         encodeSeconds("timeout", timeout);
         const reply = await this.#store.read(`${this.#path}/read`, (seconds) => `${start},"timeout":${seconds}}`, { wait: timeout, consistency, signal });
@@ -195,6 +190,7 @@ export class Space {
      * @returns {Promise<number>}
      */
     async count(template, options = {}) {
+        checkOptions("count", options, OPTIONS);
         const body = `{"template":${encodeTemplate(template)}}`;
         const reply = await this.#store.read(`${this.#path}/count`, () => body, options);
         return reply?.json.count;
@@ -205,6 +201,7 @@ export class Space {
      * @param {{ limit?: number, order?: string, after?: bigint, consistency?: string, signal?: AbortSignal }} options
      */
     async readAll(template, { limit, order, after, ...options } = {}) {
+        checkOptions("readAll", options, OPTIONS);
         const body = encodePage(template, limit, order, after);
         return page(template, /** @type {import("./servers.js").Reply} */ (await this.#store.read(`${this.#path}/read-all`, () => body, options)));
     }
@@ -214,6 +211,7 @@ export class Space {
      * @param {{ limit?: number, order?: string, after?: bigint, key?: string, signal?: AbortSignal }} options
      */
     async takeAll(template, { limit, order, after, ...options } = {}) {
+        checkOptions("takeAll", options, OPTIONS);
         const body = encodePage(template, limit, order, after);
         return page(template, await this.#store.change("POST", `${this.#path}/take-all`, body, options));
     }
@@ -244,7 +242,8 @@ export class Space {
      * @param {Template} template
      * @param {Options} options
      */
-    async hold(template, { timeout = 0, signal } = {}) {
+    async hold(template, { timeout = 0, signal, ...others } = {}) {
+        checkOptions("take", others, OPTIONS);
         const body = `{"template":${encodeTemplate(template)}${encodeSeconds("timeout", timeout)}}`;
         const hold = await this.#store.hold(`${this.#path}/take`, body, { wait: timeout, signal });
         if (!hold) return null;
@@ -294,7 +293,7 @@ const spread = (attempt, began, signal) => pause(Math.random() * Math.min(2 ** a
  * Resolves to false if the change found no tuple, and otherwise to true.
  * @param {Promise<unknown>} change
  */
-async function isThere(change) {
+export async function isThere(change) {
     try {
         await change;
         return true;

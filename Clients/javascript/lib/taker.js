@@ -3,22 +3,37 @@ import { now, pause, since } from "./clock.js";
 import { isCode } from "./errors.js";
 import { HeldJob } from "./held-job.js";
 import { Held } from "./held.js";
-import { KEPT } from "./job.js";
+import { KEPT, PRIORITIES } from "./job.js";
+import { encodeSeconds } from "./session.js";
+import { unlessAborted } from "./signals.js";
 import { any, bind, bound, idOf } from "./templates.js";
 import { encodeTransaction, Holding } from "./transactions.js";
 import { decode } from "./values.js";
 
 /** Seconds after which a worker checks whether a paused queue was resumed. */
 const PAUSED = 2;
+/** The longest wait of the second stage, in seconds. */
+const HOLDING = 1;
+/** The longest text of a job that is copied to its running record in a separate request. */
+const COPIED = 16_384;
 /** Indices into the alternatives. */
 const PAUSE = 0;
-const URGENT = 4;
-const TICK = 5;
+const TICK = 1;
+const URGENT = 5;
 
 /** @typedef {import("./transactions.js").Alternative} Alternative */
 /** @typedef {{ timeout?: number, signal?: AbortSignal }} Waiting */
 
-/** Takes the jobs of a queue, the most urgent first, and runs its schedules when they are due. */
+/**
+ * Takes the jobs of a queue, the most urgent first, and runs its schedules when they are due.
+ *
+ * A waiting transaction outlives its worker until the session ends. So a worker goes through three stages, and a dead one neither keeps jobs from the others for
+ * long, nor uses up their attempts:
+ *
+ * 1. It looks for a job that is there already, and starts it in the same request.
+ * 2. It waits for a short time, holds a job, and starts it when it has arrived.
+ * 3. It waits until there is a job, and leaves it in the queue. All idle workers wake up then, so this stage is only for quiet times.
+ */
 export class Taker {
     #client;
     #spaces;
@@ -42,26 +57,73 @@ export class Taker {
      * @returns {Promise<HeldJob | null>} null if no job arrives within the timeout
      */
     async take({ timeout = Infinity, signal } = {}) {
+        encodeSeconds("timeout", timeout);
         this.#worker ||= isNode ? `${(await import("node:os")).hostname()} ${process.pid}` : globalThis.location?.host || "browser";
         const began = now();
         const left = () => Math.max(0, timeout - since(began));
-        let isLarge = false;
         while (true) {
-            const body = encodeTransaction(this.#alternatives(isLarge), left());
-            let hold;
-            try {
-                hold = await this.#client.store.hold("/v1/statements", body, { wait: left(), signal });
-            } catch (error) {
-                if (isLarge || !isCode(error, "statement-failed", "tuple-too-large", "too-large")) throw error;
-                isLarge = true;
-                continue;
-            }
-            if (!hold) return null;
-            const job = await this.received(hold);
+            const hold = (await this.#look(signal)) ?? (left() ? await this.#ask(false, Math.min(HOLDING, left()), signal) : null);
+            const job = hold && (await this.received(hold));
             if (job) return job;
-            if (hold.reply.json.alternative !== PAUSE) continue;
+            if (hold?.reply.json.alternative === TICK) continue;
             if (left() === 0) return null;
-            await pause(Math.min(PAUSED, left()), signal);
+            if (hold) await pause(Math.min(PAUSED, left()), signal);
+            else if (!(await this.#watch(left(), signal))) return null;
+        }
+    }
+
+    /**
+     * Takes and starts a job that is there already.
+     * @param {AbortSignal} [signal]
+     */
+    async #look(signal) {
+        signal?.throwIfAborted();
+        // The request goes on after an abort. If its session just ended, the job would return with its running record, as if its worker had died.
+        const looking = this.#ask(true, 0);
+        try {
+            return await unlessAborted(looking, signal);
+        } catch (error) {
+            if (signal?.aborted) this.#client.store.cleanUp(async () => await this.#putBack(await looking));
+            signal?.throwIfAborted();
+            if (!isCode(error, "statement-failed", "tuple-too-large", "too-large")) throw error;
+            // A large job leaves no room for the steps that start it.
+            return await this.#ask(false, 0, signal);
+        }
+    }
+
+    /**
+     * Releases a job that arrived after its take was aborted.
+     * @param {import("./store.js").Hold | null} hold
+     */
+    async #putBack(hold) {
+        const job = hold && (await this.received(hold));
+        await job?.release();
+    }
+
+    /**
+     * @param {boolean} begins
+     * @param {number} wait seconds
+     * @param {AbortSignal} [signal]
+     */
+    async #ask(begins, wait, signal) {
+        signal?.throwIfAborted();
+        return await this.#client.store.hold("/v1/statements", encodeTransaction(this.#alternatives(begins), wait), { wait, signal });
+    }
+
+    /**
+     * Waits until there is a job or a tick. Resolves to false if none arrives in time.
+     * @param {number} wait seconds
+     * @param {AbortSignal} [signal]
+     */
+    async #watch(wait, signal) {
+        const kinds = [["tick", any(BigInt), any(BigInt)], ["job", any(String)], ...PRIORITIES.map((priority) => ["job", any(String), priority, any(Object)])];
+        const alternatives = kinds.map((template) => ({ guard: { read: { space: this.#spaces.name("jobs"), template } } }));
+        try {
+            return (await this.#client.run(alternatives, { timeout: wait, signal })) !== null;
+        } catch (error) {
+            // This process may have slept.
+            if (isCode(error, "session-expired")) return true;
+            throw error;
         }
     }
 
@@ -72,7 +134,7 @@ export class Taker {
 
     /** Returns only the first alternatives, to keep the request small. The next `take` looks for the others. */
     urgent() {
-        return this.#alternatives(false).slice(PAUSE, URGENT);
+        return this.#alternatives(true).slice(PAUSE, URGENT);
     }
 
     /**
@@ -90,29 +152,30 @@ export class Taker {
     }
 
     /**
-     * Starts a large job that its session already holds.
+     * Starts a job that its session already holds.
      * @param {import("./session.js").Session} session
-     * @param {string} id
+     * @param {{ id: string, tuple: any[] }} found
      */
-    async #begin(session, id) {
-        const body = encodeTransaction([{ steps: this.#beginning(BigInt(id), "") }]);
+    async #begin(session, { id, tuple: [, what] }) {
+        const body = encodeTransaction([{ steps: this.#beginning(BigInt(id), what.length <= COPIED ? what : "") }]);
         return (await session.change("POST", "/v1/statements", body)).json.results;
     }
 
     /**
      * Returns the alternatives in order of priority. Plain jobs and jobs of normal priority with options alternate, so that neither kind starves.
-     * @param {boolean} isLarge whether the next job leaves no room for the steps that start it, so they follow in a separate request
+     * A schedule that is due comes before all jobs, so that no backlog stops it.
+     * @param {boolean} begins whether to include the steps that start the job
      * @returns {Alternative[]}
      */
-    #alternatives(isLarge) {
+    #alternatives(begins) {
         const [jobs, control] = [this.#spaces.name("jobs"), this.#spaces.name("control")];
-        const steps = isLarge ? [] : this.#beginning(idOf(0), bound("what"));
+        const steps = begins ? this.#beginning(idOf(0), bound("what")) : [];
         const job = (/** @type {unknown[]} */ ...options) => ({ guard: new Holding(jobs, ["job", bind("what", String), ...options]), steps });
         const [plain, normal] = [job(), job("normal", any(Object))];
         // The id of a new tuple contains the cluster's time.
         const tick = { guard: new Holding(jobs, ["tick", any(BigInt), any(BigInt)]), steps: [{ write: { space: control, tuple: ["now"], lease: 1 } }] };
         const paused = { guard: { read: { space: control, template: ["paused"] } } };
-        return [paused, job("high", any(Object)), ...(this.#turns++ % 2 ? [normal, plain] : [plain, normal]), job("low", any(Object)), tick];
+        return [paused, tick, job("high", any(Object)), ...(this.#turns++ % 2 ? [normal, plain] : [plain, normal]), job("low", any(Object))];
     }
 
     /**
@@ -130,7 +193,7 @@ export class Taker {
             }
             const found = { id: results[0].id, tuple: decode(results[0].tuple) };
             if (alternative !== TICK) {
-                const begun = results.length > 1 ? results : await this.#begin(hold.session, found.id);
+                const begun = results.length > 1 ? results : await this.#begin(hold.session, found);
                 return new HeldJob(this.#client, hold, this.#spaces, found, begun[1] !== null);
             }
             const tick = new Held(store, hold, `/v1/spaces/${encodeURIComponent(this.#spaces.name("jobs"))}`, found, found.tuple);

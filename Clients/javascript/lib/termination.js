@@ -1,12 +1,16 @@
 import { isNode } from "./addresses.js";
+import { later } from "./clock.js";
+
+/** Seconds that a program has to clean up after its last work has returned. */
+const CLEANING = 10;
 
 /** The `stop` functions of the running work, to call at the first SIGTERM. */
 const works = /** @type {Map<object, () => void>} */ (new Map());
 let wasTold = false;
 
 /**
- * Lets work finish its running jobs when the program gets SIGTERM. After that the signal ends the program; a second one ends it at once. This does nothing if
- * the program has its own handler.
+ * Lets work finish its running jobs when the program gets SIGTERM. The signal takes its usual effect if the program has not ended some seconds after that, or if it
+ * starts more work. A second one ends it at once. This does nothing if the program has its own handler.
  * @template Result
  * @param {() => void} stop
  * @param {() => Promise<Result>} work
@@ -14,6 +18,7 @@ let wasTold = false;
  */
 export async function untilTerminated(stop, work) {
     if (!isNode) return await work();
+    if (wasTold && !works.size) process.exit(128 + 15);
     if (!works.size) process.once("SIGTERM", handle);
     const key = {};
     works.set(key, stop);
@@ -23,7 +28,7 @@ export async function untilTerminated(stop, work) {
         works.delete(key);
         if (!works.size) {
             process.removeListener("SIGTERM", handle);
-            if (wasTold) process.kill(process.pid, "SIGTERM");
+            if (wasTold) later(CLEANING, () => process.kill(process.pid, "SIGTERM"), { mayEnd: true });
         }
     }
 }

@@ -1,6 +1,7 @@
+import { logFailure, LONGEST_PAUSE } from "./attempts.js";
 import { now, since } from "./clock.js";
-import { StarlingError } from "./errors.js";
-import { checkCount, checkSeconds } from "./job.js";
+import { PermanentError, StarlingError } from "./errors.js";
+import { checkCount, checkSeconds, pauses } from "./job.js";
 import { encodeSeconds } from "./session.js";
 import { onAbort, unlessAborted } from "./signals.js";
 
@@ -12,7 +13,7 @@ const SHORT = 4096;
 const LATE = 1;
 
 /** @typedef {import("./held-job.js").HeldJob} HeldJob */
-/** @typedef {(job: string, held: HeldJob) => string | Promise<string>} Make */
+/** @typedef {(job: string, held: HeldJob) => unknown} Make */
 /**
  * @typedef {object} Rules
  * @property {number} [timeout] seconds without a job until the work ends
@@ -21,6 +22,8 @@ const LATE = 1;
  * @property {number} [concurrency] jobs at once
  * @property {number} [limit] seconds that one attempt may take
  * @property {number} [keep] seconds for which results stay
+ * @property {number | readonly number[]} [backoff] seconds before retries
+ * @property {(failure: import("./attempts.js").JobFailure) => unknown} [onFailure]
  */
 
 /** Takes and runs the jobs of a queue, several at a time, until none arrives or it is stopped. */
@@ -28,6 +31,7 @@ export class Work {
     #taker;
     #make;
     #rules;
+    #logger;
     #stopping = new AbortController();
     #done = 0;
     #busy = 0;
@@ -40,17 +44,20 @@ export class Work {
      * @param {import("./taker.js").Taker} taker
      * @param {Make} make
      * @param {Rules} rules
+     * @param {import("./client.js").Logger} logger
      */
-    constructor(taker, make, { timeout = Infinity, concurrency = 1, ...rules }) {
+    constructor(taker, make, { timeout = Infinity, concurrency = 1, ...rules }, logger) {
         if (typeof make !== "function") throw new StarlingError("malformed", `work takes a function that returns a job's result, not ${typeof make}`);
         encodeSeconds("timeout", timeout);
         checkCount("attempts", rules.attempts);
         checkCount("concurrency", concurrency);
         checkSeconds("limit", rules.limit);
         checkSeconds("keep", rules.keep);
+        if (rules.onFailure !== undefined && typeof rules.onFailure !== "function") throw new StarlingError("malformed", "onFailure must be a function");
+        this.#logger = logger;
         this.#taker = taker;
         this.#make = make;
-        this.#rules = { ...rules, timeout, concurrency };
+        this.#rules = { ...rules, timeout, concurrency, backoff: pauses(rules.backoff) };
     }
 
     /** Stops taking jobs. `run` ends after the running ones. */
@@ -89,6 +96,10 @@ export class Work {
                 this.#busy++;
                 try {
                     job = await this.#do(job);
+                } catch (error) {
+                    if (!job?.isLost) throw error;
+                    this.#logLoss(job);
+                    job = null;
                 } finally {
                     this.#busy--;
                 }
@@ -124,20 +135,23 @@ export class Work {
     async #do(held) {
         const attempts = held.job.attempts ?? this.#rules.attempts;
         const limit = held.job.limit ?? this.#rules.limit;
-        if (held.hasDied && attempts && (await held.countDeath(attempts))) return null;
+        if (held.hasDied && attempts) await this.#report(await held.countDeath(attempts));
+        if (held.isOver) return null;
         const end = limit ? held.limit(limit) : () => {};
-        let result;
+        let hasReturned = false;
         try {
             // Save the request if the function takes only the job's text.
             if (this.#make.length !== 1) await held.countAttempts();
             const { signal } = held;
             const making = (async () => await this.#make(held.job.what, held))();
             // A function cannot be cancelled. But its attempt ends, so that other jobs get their turn.
-            result = await (limit ? unlessAborted(making, signal) : making);
+            const result = await (limit ? unlessAborted(making, signal) : making);
             if (limit) signal.throwIfAborted();
-            return await this.#store(held, result);
+            hasReturned = true;
+            return await this.#store(held, result ?? "");
         } catch (error) {
-            await this.#failed(held, error, attempts);
+            // If the function has done its work, another attempt would give an invalid result again.
+            await this.#failed(held, error, error instanceof PermanentError || (hasReturned && attempts) ? 1 : attempts);
         } finally {
             end();
         }
@@ -170,18 +184,43 @@ export class Work {
      * @param {number | undefined} attempts
      */
     async #failed(held, error, attempts) {
-        if (held.isLost) return await held.release().catch(() => {});
-        if (attempts === undefined) {
-            // If this fails, too, the job returns when its session ends.
+        if (held.isLost) {
+            this.#logLoss(held);
+            return await held.release().catch(() => {});
+        }
+        if (held.isOver || attempts === undefined) {
+            // If the job is over, its result was refused, and it was marked as failed.
+            const isRefused = held.isOver && error instanceof StarlingError && !error.mayBeDone;
+            // If these fail, too, the job returns when its session ends.
+            await held.countAttempts().catch(() => {});
             await held.release().catch(() => {});
+            await this.#report(held.failure(error, isRefused ? null : 0));
+            if (isRefused && attempts) return;
             throw error;
         }
-        // The result was refused, and the job was marked as failed.
-        if (held.isOver) {
-            if (error instanceof StarlingError && !error.mayBeDone) return;
-            throw error;
+        const failure = await held.fail(error, attempts, held.job.backoff.length ? held.job.backoff : this.#rules.backoff);
+        // A worker with a timeout waits only for retries that come soon.
+        if (failure.retryIn !== null && failure.retryIn <= LONGEST_PAUSE) {
+            this.#resting = { from: now(), seconds: Math.max(failure.retryIn && failure.retryIn + LATE, this.#resting.seconds - since(this.#resting.from)) };
         }
-        const seconds = await held.fail(error, attempts);
-        if (seconds !== null) this.#resting = { from: now(), seconds: Math.max(seconds + LATE, this.#resting.seconds - since(this.#resting.from)) };
+        await this.#report(failure);
+    }
+
+    /**
+     * Logs a failed attempt, and calls the program's hook.
+     * @param {import("./attempts.js").JobFailure} failure
+     */
+    async #report(failure) {
+        logFailure(this.#logger, failure);
+        try {
+            await this.#rules.onFailure?.(failure);
+        } catch (error) {
+            this.#logger.error(`starling: onFailure has failed for job ${failure.id} of queue "${failure.queue}"`, error);
+        }
+    }
+
+    /** @param {HeldJob} held */
+    #logLoss(held) {
+        this.#logger.warn(`starling: job ${held.id} has returned to its queue, because this worker was silent for too long`);
     }
 }

@@ -81,6 +81,7 @@ test("a take that is aborted at any moment hides no job", async () => {
     await settles(STEPS, () => jobs.count(["job", any]));
     await abortEverywhere((signal) => client.queue("q").take({ timeout: 5, signal }), (held) => held.release());
     await settles(STEPS, () => jobs.count(["job", any]));
+    assert.equal(await client.space("q running").count([any, any, any, any]), 0);
 });
 
 test("a take in a session that is aborted at any moment hides no job, though the session lives", async () => {

@@ -11,7 +11,7 @@ import { Demo } from "./demo.js";
 let demo, client;
 before(async () => {
     demo = await Demo.start();
-    client = await connect();
+    client = await connect({ logger: { warn() {}, error() {} } });
 });
 after(async () => {
     await client?.close();
@@ -62,7 +62,7 @@ test("jobs that fail hold up no others, however many they are", async () => {
 test("whatever a function returns or throws, its job ends", async () => {
     const queue = client.queue("strange");
     const strange = {
-        nothing: () => undefined,
+        number: () => 5,
         large: () => "x".repeat(2 ** 20),
         half: () => "\uD83D",
         wordless: () => {
@@ -217,7 +217,8 @@ test("a worker that is told to end finishes its job and takes no other", async (
     const worker = program("ending", `await queue.work(async (job) => { console.log(job); await new Promise((go) => setTimeout(go, 500)); return job; });`);
     await worker.begun;
     worker.child.kill("SIGTERM");
-    assert.deepEqual(await worker.ended, [null, "SIGTERM"]);
+    // The program goes on after `work`, and ends by itself.
+    assert.deepEqual(await worker.ended, [0, null]);
     assert.equal(await queue.result(first), "first");
     // The next worker gets the job without waiting for a session to end.
     assert.deepEqual((await queue.take({ timeout: 0 })).fields, ["job", "second"]);

@@ -5,6 +5,8 @@ declare const process: {
     versions?: { node?: string };
     hrtime?: { bigint(): bigint };
     kill(pid: number, signal: "SIGTERM" | 0): void;
+    exit(code: number): never;
+    emitWarning(message: string): void;
     once(event: "SIGTERM", listener: () => void): void;
     removeListener(event: "SIGTERM", listener: () => void): void;
     listenerCount(event: "SIGTERM"): number;
@@ -31,7 +33,7 @@ declare module "node:worker_threads" {
     export class Worker {
         constructor(text: string, options: { eval: boolean; execArgv: string[]; name: string });
         on(event: "message", listener: (message: any) => void): this;
-        on(event: "error" | "exit", listener: () => void): this;
+        on(event: "error" | "exit", listener: (error: unknown) => void): this;
         postMessage(message: unknown): void;
         terminate(): Promise<number>;
         unref(): void;

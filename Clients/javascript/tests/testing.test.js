@@ -1,0 +1,96 @@
+import assert from "node:assert/strict";
+import { test } from "node:test";
+
+import { any, between, PermanentError, prefix } from "../index.js";
+import { connect } from "../testing.js";
+
+/** The client for tests, which needs no server. */
+async function quiet(context) {
+    const lines = [];
+    const client = await connect({ logger: { warn: (line) => lines.push(line), error: (line) => lines.push(line) } });
+    context.after(() => client.close());
+    return { client, lines, queue: client.queue("mail") };
+}
+
+test("delays, retries and schedules follow the clock of the test", async (context) => {
+    const { client, queue } = await quiet(context);
+    const id = await queue.add("ann", { delay: 3600, attempts: 2, backoff: 86_400 });
+    await queue.schedule("digest", "@weekly", "digest", { unique: "digest" });
+    const done = [];
+    const work = () => queue.work((job, { attempt }) => (job === "ann" && attempt === 1 ? assert.fail("away") : void done.push(job)), { timeout: 0 });
+    await work();
+    assert.equal((await queue.state(id)).status, "delayed");
+    client.advance(3600);
+    await work();
+    assert.match((await queue.state(id)).traceback, /away\n {4}at /);
+    client.advance(7 * 86_400);
+    await work();
+    assert.deepEqual(done.sort(), ["ann", "digest"]);
+    assert.deepEqual(await queue.counts(), { waiting: 0, delayed: 0, running: 0, failed: 0, isPaused: false });
+});
+
+test("a result that cannot be stored, or a permanent error, does not run the function again", async (context) => {
+    const { queue, lines } = await quiet(context);
+    await queue.addAll(["object", "hopeless"], { attempts: 3 });
+    let calls = 0;
+    const make = (job) => {
+        calls++;
+        if (job === "hopeless") throw new PermanentError("no such address");
+        return { sent: true };
+    };
+    await queue.work(make, { timeout: 0, onFailure: () => assert.fail("the tracker is away") });
+    assert.deepEqual([calls, (await queue.failed()).length, lines.length], [2, 2, 4]);
+});
+
+test("ids survive JSON", async (context) => {
+    const { queue } = await quiet(context);
+    const id = await queue.add("ann");
+    const state = JSON.parse(JSON.stringify(await queue.state(id)));
+    assert.equal(state.id, `${id}`);
+    await assert.rejects(queue.state(Number(id)), /too small for a job's id/);
+    assert.equal(await queue.delete(state.id), true);
+});
+
+test("a unique key that has outlived its job can be freed", async (context) => {
+    const { client, queue } = await quiet(context);
+    for (const free of [(id) => queue.delete(id), () => queue.clear()]) {
+        const id = await queue.add("report", { unique: "report" });
+        await client.space("mail jobs").takeAll([any, any, any, any]);
+        await free(id);
+        assert.equal(await client.space("mail control").count([any, any, any]), 0);
+    }
+});
+
+test("unknown options are refused", async (context) => {
+    const { client, queue } = await quiet(context);
+    const calls = {
+        attemps: () => queue.add("a", { attemps: 3 }),
+        jobId: () => queue.addAll(["a"], { jobId: "a" }),
+        tz: () => queue.schedule("report", "@daily", "a", { tz: "Europe/Berlin" }),
+        retries: () => queue.work(() => {}, { retries: 3 }),
+        wait: () => client.space("s").take([any], { wait: 3 }),
+        ttl: async () => client.lock("l", { ttl: 3 }),
+    };
+    for (const [name, call] of Object.entries(calls)) await assert.rejects(call, { code: "malformed", message: new RegExp(`has no option "${name}"; it knows`) });
+    assert.equal((await queue.counts()).waiting, 0);
+});
+
+test("spaces, events, locks, counters and limiters work", async (context) => {
+    const { client } = await quiet(context);
+    const space = client.space("photos");
+    const events = space.events([prefix("cat"), any]);
+    await events.start();
+    const waiting = space.take([prefix("cat"), between(1, 800)], { timeout: 5 });
+    await space.write("cat.png", 900);
+    await space.write("cat.png", 640n);
+    assert.deepEqual(await waiting, ["cat.png", 640]);
+    const kinds = [];
+    for await (const { kind } of events) if (kinds.push(kind) === 3) break;
+    assert.deepEqual(kinds, ["write", "write", "take"]);
+    assert.equal(await client.lock("db").use(() => client.lock("db").acquire({ timeout: 0 })), null);
+    assert.deepEqual([await client.counter("visits").add(), await client.counter("visits").add(4)], [1, 5]);
+    const limiter = client.limiter("mail", 1, 60);
+    assert.deepEqual([await limiter.wait({ timeout: 0 }), await limiter.wait({ timeout: 0 })], [true, false]);
+    client.advance(60);
+    assert.equal(await limiter.wait({ timeout: 0 }), true);
+});
