@@ -90,21 +90,22 @@ class Cluster:
                 stderr=log,
             )
 
-    def ask(self, name, path, body=None):
+    def ask(self, name, path, body=None, key=None):
         """Returns a server's response over HTTP."""
         port = self.base + 40 + NAMES.index(name)
         data = None if body is None else json.dumps(body).encode()
-        request = urllib.request.Request(f"http://127.0.0.1:{port}{path}", data, {"Content-Type": "application/json"})
+        headers = {"Content-Type": "application/json"} | ({"Idempotency-Key": key} if key else {})
+        request = urllib.request.Request(f"http://127.0.0.1:{port}{path}", data, headers)
         with urllib.request.urlopen(request, timeout=10) as answer:
             return answer.read()
 
-    def ask_any(self, path, body=None):
+    def ask_any(self, path, body=None, key=None):
         """The JSON that the first server answers that does."""
         deadline = time.monotonic() + STARTING
         while time.monotonic() < deadline:
             for name in NAMES:
                 with contextlib.suppress(*BROKEN):
-                    return json.loads(self.ask(name, path, body))
+                    return json.loads(self.ask(name, path, body, key))
             time.sleep(0.05)
         raise RuntimeError(f"no server answers {path}")
 

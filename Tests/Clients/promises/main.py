@@ -10,6 +10,7 @@ from concurrent.futures import ThreadPoolExecutor, as_completed
 from pathlib import Path
 
 from .cluster import Cluster
+from .job_promises import JobPromises
 from .players import Library, kinds
 from .promises import Promises
 from .queue_promises import QueuePromises
@@ -33,7 +34,8 @@ def run():
     chosen = options.players or [name for name in known if not again or name in dict(again)]
     if missing := [name for name in chosen if not Path(known[name].command[0]).exists()]:
         parser.error(f"what plays for {', '.join(missing)} is not there: {known[missing[0]].command[0]}")
-    found = [(suite, name) for suite in (Promises, QueuePromises) for name in unittest.TestLoader().getTestCaseNames(suite)]
+    suites = (Promises, QueuePromises, JobPromises)
+    found = [(suite, name) for suite in suites for name in unittest.TestLoader().getTestCaseNames(suite)]
     promises = [(suite, name) for suite, name in found if options.only in name]
     if not promises:
         parser.error(f"no promise has '{options.only}' in its name")
@@ -51,7 +53,9 @@ def run():
                 for library in libraries
                 if not again or (library.name, name) in again
             ]
-            failed = play(tests)
+            # All at once, their players would overload a small machine while they start.
+            later = [test for test in tests if isinstance(test, JobPromises)]
+            failed = play([test for test in tests if test not in later], len(tests)) + play(later, 15)
             if options.failed:
                 options.failed.write_text("".join(f"{test.library.name} {test._testMethodName}\n" for test in failed))
             sys.exit(bool(failed))
@@ -65,10 +69,10 @@ def failed_before(file):
     return [tuple(line.split()) for line in file.read_text().splitlines()] if file and file.exists() else []
 
 
-def play(tests):
-    """Runs all tests at once, since most of them wait. Returns those that failed."""
+def play(tests, at_once):
+    """Runs many tests at once, since most of them wait. Returns those that failed."""
     failed = []
-    with ThreadPoolExecutor(len(tests)) as pool:
+    with ThreadPoolExecutor(max(1, at_once)) as pool:
         for done in as_completed([pool.submit(one, test) for test in tests]):
             test, problem, skipped, seconds = done.result()
             outcome, reason = ("FAILED", "") if problem else ("skipped", f", since {skipped}") if skipped else ("passed", "")

@@ -35,6 +35,8 @@ class Player:
         self.events = {}
         # The names of the jobs that it has begun.
         self.begun = []
+        # What its hook has heard of each failed attempt: its number, whether it was the last, and the job's header "trace".
+        self.failures = []
         threading.Thread(target=self.listen, daemon=True).start()
 
     def listen(self):
@@ -44,6 +46,8 @@ class Player:
                 self.events.setdefault(said["subscription"], []).append(said["tuple"])
             elif "begun" in said:
                 self.begun.append(said["begun"])
+            elif "failure" in said:
+                self.failures.append(said["failure"])
             elif "subscription" in said:
                 continue
             elif "error" in said:

@@ -1,5 +1,7 @@
 """The base class of all tests of promises."""
 
+import json
+import time
 import unittest
 import uuid
 
@@ -34,3 +36,25 @@ class Promise(unittest.TestCase):
             if error.code == "ended":
                 raise
         self.skipTest(f"its player does not know {', '.join(requests)}")
+
+
+class QueuePromise(Promise):
+    """A test of a promise about queues."""
+
+    def add(self, *jobs, **options):
+        """Their ids."""
+        return self.one.ask("add", queue=self.place, jobs=[json.dumps(job) for job in jobs], options=options)
+
+    def begin(self, player, job):
+        """A player's work, once it is at a job."""
+        working = player.later("work", queue=self.place, attempts=5)
+        self.wait(lambda: job in player.begun or working.done())
+        self.assertIn(job, player.begun)
+        return working
+
+    def wait(self, condition):
+        """Until something is so."""
+        deadline = time.monotonic() + FORGOTTEN
+        while not condition() and time.monotonic() < deadline:
+            time.sleep(0.2)
+        self.assertTrue(condition())

@@ -1,38 +1,18 @@
 """The promises of queues and locks to whoever dies, sleeps, or is cut off."""
 
-import json
 import signal
-import time
 
 from .cluster import NAMES
 from .player import PlayerError
-from .promise import FORGOTTEN, Promise
+from .promise import FORGOTTEN, QueuePromise
 from .sleep import Cable, Sleep
 
 # Longer than the time-out of the players' sessions.
 LONG = 40
 
 
-class QueuePromises(Promise):
+class QueuePromises(QueuePromise):
     """Each test runs once for each library."""
-
-    def add(self, *jobs, **options):
-        """Their ids."""
-        return self.one.ask("add", queue=self.place, jobs=[json.dumps(job) for job in jobs], options=options)
-
-    def begin(self, player, job):
-        """A player's work, once it is at a job."""
-        working = player.later("work", queue=self.place, attempts=5)
-        self.wait(lambda: job in player.begun or working.done())
-        self.assertIn(job, player.begun)
-        return working
-
-    def wait(self, condition):
-        """Until something is so."""
-        deadline = time.monotonic() + FORGOTTEN
-        while not condition() and time.monotonic() < deadline:
-            time.sleep(0.05)
-        self.assertTrue(condition())
 
     def test_each_job_ends_once_though_workers_are_killed_asleep_or_cut_off(self):
         self.need("add", "work", "stop", "result")
@@ -129,8 +109,10 @@ class QueuePromises(Promise):
             self.skipTest("its player does not work in the main thread, which alone gets signals; Tests/Clients/python has this test")
         first, second = self.add({"name": "first", "waits": 10}, {"name": "second"})
         worker = self.start()
-        self.begin(worker, "first")
+        work = self.begin(worker, "first")
         worker.process.terminate()
+        # The program gets control again, and the signal ends it only because it does not end by itself.
+        self.assertEqual(work.result(FORGOTTEN), 1)
         self.assertEqual(worker.process.wait(FORGOTTEN), -signal.SIGTERM)
         self.assertEqual(self.one.ask("result", queue=self.place, job=first, timeout=0), "first")
         self.assertIsNone(self.one.ask("result", queue=self.place, job=second, timeout=0))

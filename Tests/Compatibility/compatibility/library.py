@@ -89,4 +89,29 @@ def record(release, modules):
 def check(release, modules):
     """Yields those that are gone."""
     now = declarations(modules)
-    yield from (Difference(line, "there", GONE) for line in recorded.read_lines(f"{release}/{FILE}") if line not in now)
+    gone = [line for line in recorded.read_lines(f"{release}/{FILE}") if line not in now]
+    yield from (Difference(line, "there", GONE) for line in gone if not any(has_more_defaults(new, line) for new in now))
+
+
+def has_more_defaults(new, old):
+    """Whether a function's declaration differs from an old one only by more parameters with default values, so that all calls compile."""
+    if "(" not in old.split("  ")[0] or new.partition("(")[0] != old.partition("(")[0]:
+        return False
+    (start, parameters, end), (old_start, old_parameters, old_end) = signature(new), signature(old)
+    kept = [each for each in parameters if each in old_parameters or " = " not in each]
+    return (start, kept, end) == (old_start, old_parameters, old_end)
+
+
+def signature(line):
+    """Splits a function's declaration into the text before its parameters, the parameters, and the text after them."""
+    start, _, rest = line.partition("  ")[2].partition("(")
+    parameters, depth = [""], 0
+    for place, character in enumerate(rest):
+        depth += (character in "([") - (character in ")]")
+        if depth < 0:
+            return start, [each.strip() for each in parameters if each], rest[place:]
+        if character == "," and not depth:
+            parameters.append("")
+        else:
+            parameters[-1] += character
+    return start, [], rest

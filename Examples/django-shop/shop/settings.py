@@ -1,0 +1,11 @@
+"""Settings for trying the shop on one machine. Mail goes to the worker's output."""
+
+import secrets
+
+SECRET_KEY = secrets.token_hex()
+ALLOWED_HOSTS = ["localhost", "127.0.0.1"]
+ROOT_URLCONF = "shop.urls"
+EMAIL_BACKEND = "django.core.mail.backends.console.EmailBackend"
+
+INSTALLED_APPS = ["django_tasks", "starling.django"]
+TASKS = {"default": {"BACKEND": "starling.django.backend.StarlingBackend", "OPTIONS": {"attempts": 3, "backoff": [1, 60], "limit": 30}}}

@@ -1,0 +1,1 @@
+"""The packages inside of applications, with real servers. STARLING_PROGRAM names the server's program."""

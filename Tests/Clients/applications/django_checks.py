@@ -1,0 +1,51 @@
+"""Tasks for test_applications.py, which runs `check` in the shell of the example shop."""
+
+import time
+from datetime import timedelta
+
+from django.core.management import call_command
+from django.utils import timezone
+from django_tasks import default_task_backend, signals, task
+
+order = []
+
+
+@task(takes_context=True)
+def flaky(context, name):
+    order.append(name)
+    if name == "flaky" and context.attempt == 1:
+        raise ConnectionError("away")
+    return {"name": name, "attempt": context.attempt}
+
+
+@task
+async def add(a, b):
+    return a + b
+
+
+@task
+def broken():
+    return {}["id"]
+
+
+def check():
+    finished = []
+    signals.task_finished.connect(lambda task_result, **_: finished.append(task_result.status), weak=False)
+    default_task_backend.options |= {"attempts": 2, "backoff": 0}
+    low, retried, high = (flaky.using(priority=priority).enqueue(name) for priority, name in ((-5, "low"), (0, "flaky"), (5, "high")))
+    later = add.using(run_after=timezone.now() + timedelta(hours=1)).enqueue(1, 2)
+    sum, failed = add.enqueue(2, b=3), broken.enqueue()
+    # Only tasks may run.
+    default_task_backend.client.queue("default").add('{"task": "time.sleep", "args": [60], "kwargs": {}, "priority": 0, "run_after": null}')
+    began = time.monotonic()
+    call_command("starling_worker", timeout=0)
+    assert time.monotonic() - began < 50
+
+    for result in (low, retried, high, later, sum, failed):
+        result.refresh()
+    assert order == ["high", "flaky", "flaky", "low"], order
+    assert (retried.return_value, retried.attempts) == ({"name": "flaky", "attempt": 2}, 2), retried
+    assert retried.enqueued_at <= retried.finished_at and retried.started_at, retried
+    assert (sum.return_value, later.status, failed.status) == (5, "READY", "FAILED")
+    assert failed.errors[0].exception_class is KeyError and "in broken" in failed.errors[0].traceback, failed.errors
+    assert sorted(finished) == ["FAILED"] + ["SUCCESSFUL"] * 4, finished

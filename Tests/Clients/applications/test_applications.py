@@ -1,0 +1,104 @@
+import contextlib
+import json
+import os
+import shutil
+import socket
+import subprocess
+import tempfile
+import time
+import unittest
+import urllib.parse
+import urllib.request
+from pathlib import Path
+
+from promises.cluster import Cluster
+
+ROOT = Path(__file__).resolve().parents[3]
+PYTHON = ROOT / ".build/python/applications/bin/python"
+MANAGE = ROOT / "Examples/django-shop/manage.py"
+SOON = 120
+
+
+class ApplicationTests(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        cls.folder = Path(cls.enterClassContext(tempfile.TemporaryDirectory(prefix="applications-")))
+        cluster = cls.enterClassContext(Cluster(os.environ["STARLING_PROGRAM"], cls.folder))
+        paths = os.pathsep.join(map(str, (ROOT / "Clients/python", Path(__file__).parent)))
+        cls.environment = cluster.environment | {"STARLING_CLIENT_FILE": str(cluster.client_file), "PYTHONPATH": paths}
+        # As `npm install` does.
+        shutil.copytree(ROOT / "Examples/node-shop", cls.folder, dirs_exist_ok=True, ignore=shutil.ignore_patterns("node_modules"))
+        (cls.folder / "node_modules").mkdir()
+        (cls.folder / "node_modules/starling").symlink_to(ROOT / "Clients/javascript")
+
+    def start(self, *command, **more):
+        environment = self.environment | more
+        process = subprocess.Popen(command, cwd=self.folder, env=environment, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+        self.addCleanup(process.communicate)
+        self.addCleanup(process.kill)
+        return process
+
+    def output(self, process):
+        output = process.communicate(timeout=SOON)[0]
+        self.assertEqual(process.returncode, 0, output)
+        return output
+
+    def shop(self, port, worker, done, failed):
+        """Places two orders, and follows their receipts."""
+
+        def ask(path, is_wanted=bool, **form):
+            deadline, body = time.monotonic() + SOON, urllib.parse.urlencode(form).encode() or None
+            while time.monotonic() < deadline:
+                with contextlib.suppress(urllib.error.URLError), urllib.request.urlopen(f"http://127.0.0.1:{port}/{path}", body) as reply:
+                    if is_wanted(answer := json.load(reply)):
+                        return answer
+                time.sleep(0.1)
+            return self.fail(f"no such answer to {path}")
+
+        for address, status in (("ann@example.com", done), ("nobody", failed)):
+            id = ask("orders", address=address, item="a kite")["id"]
+            self.assertEqual(ask(f"orders/{id}", lambda order, status=status: order["status"] == status)["attempts"], 1)
+        worker.terminate()
+        output = self.output(worker)
+        self.assertEqual(output.count("Thank you for buying a kite."), 1, output)
+        self.assertRegex(output, "failed in attempt 1, and is not retried: PermanentError: .nobody. is not an address")
+
+    def test_the_django_shop(self):
+        port = free_port()
+        self.start(PYTHON, MANAGE, "runserver", "--noreload", f"127.0.0.1:{port}")
+        self.shop(port, self.start(PYTHON, MANAGE, "starling_worker"), "SUCCESSFUL", "FAILED")
+
+    def test_the_node_shop(self):
+        port = free_port()
+        self.start("node", "server.js", PORT=str(port))
+        self.shop(port, self.start("node", "worker.js"), "done", "failed")
+        self.assertRegex(self.output(self.start("node", "--test", "receipts.test.js")), "pass 1")
+
+    def test_the_backend_has_all_of_djangos_interface(self):
+        self.output(self.start(PYTHON, MANAGE, "shell", "-c", "import django_checks; django_checks.check()"))
+
+    def test_gevent_may_patch_after_the_import(self):
+        code = "import starling; from gevent import monkey; monkey.patch_all(); print(starling.connect().counter('gevent').add())"
+        self.assertEqual(self.output(self.start(PYTHON, "-W", "ignore", "-c", code)), "1\n")
+
+    def test_a_bundled_worker_keeps_a_job_that_computes(self):
+        (self.folder / "computing.js").write_text("""import { connect } from "starling";
+            (async () => {
+                const client = await connect({ sessionTimeout: 6 });
+                const id = await client.queue("bundled").add("a", { attempts: 1 });
+                await client.queue("bundled").work(() => {
+                    for (const began = Date.now(); Date.now() - began < 9000; );
+                    return "done";
+                }, { timeout: 0 });
+                console.log(await client.queue("bundled").result(id));
+                await client.close();
+            })();""")
+        options = ["--bundle", "--platform=node", "--keep-names", "--minify", "--log-level=error", "--outfile=bundle.cjs"]
+        self.output(self.start("esbuild", "computing.js", *options))
+        self.assertEqual(self.output(self.start("node", "bundle.cjs")), "done\n")
+
+
+def free_port():
+    with socket.socket() as probe:
+        probe.bind(("127.0.0.1", 0))
+        return probe.getsockname()[1]

@@ -1,0 +1,148 @@
+"""Every job runs, and every failure can be seen."""
+
+import json
+import time
+
+from .promise import FORGOTTEN, QueuePromise
+
+
+class JobPromises(QueuePromise):
+    """Each test runs once for each library."""
+
+    def setUp(self):
+        super().setUp()
+        self.need("add", "work", "state", "counts", "clear", "schedule")
+
+    def work(self, queue=None):
+        """Starts a worker of this test's own."""
+        worker = self.start()
+        self.addCleanup(worker.kill)
+        worker.later("work", queue=queue or self.place)
+        return worker
+
+    def state(self, id, queue=None):
+        return self.one.ask("state", queue=queue or self.place, job=id)
+
+    def wait_until(self, id, status):
+        self.wait(lambda: self.state(id)[0] == status)
+        return self.state(id)
+
+    def ticks(self):
+        """Returns the reservations that hide the next runs of the queue's schedules."""
+        hidden = self.cluster.ask_any(f"/v1/spaces/{self.place}%20jobs/hidden", {})["tuples"]
+        return [each["reservation"] for each in hidden if each["tuple"][0] == "tick" and "reservation" in each]
+
+    def make_due(self):
+        """Lets the queue's schedule be due now."""
+        self.wait(self.ticks)
+        self.cluster.ask_any(f"/v1/reservations/{self.ticks()[0]}/release", {}, key=f"{self.place}-{time.monotonic()}")
+
+    def test_a_function_without_a_result_runs_once(self):
+        (id,) = self.add({"name": "mail", "nothing": True}, attempts=3)
+        worker = self.work()
+        self.assertEqual(self.wait_until(id, "done"), ["done", 1, "", None, None, [True, False, False, True]])
+        self.assertEqual(worker.begun, ["mail"])
+
+    def test_a_dead_idle_worker_takes_no_job(self):
+        (first,) = self.add({"name": "first"})
+        idle = self.work()
+        self.wait_until(first, "done")
+        # A worker that was busy a moment ago waits once with a take. That takes a second.
+        time.sleep(3)
+        idle.kill()
+        time.sleep(3)
+        (id,) = self.add({"name": "second"}, attempts=1)
+        self.assertEqual(self.state(id)[:2], ["waiting", 0])
+        self.work()
+        self.assertEqual(self.wait_until(id, "done")[1], 1)
+
+    def test_a_job_that_a_worker_never_got_has_lost_no_attempt(self):
+        (first,) = self.add({"name": "first"})
+        idle = self.work()
+        self.one.ask("result", queue=self.place, job=first, timeout=FORGOTTEN)
+        time.sleep(0.3)
+        idle.kill()
+        # The dead worker's take may still be waiting.
+        (id,) = self.add({"name": "second"}, attempts=1)
+        self.work()
+        self.assertEqual(self.one.ask("result", queue=self.place, job=id, timeout=FORGOTTEN), "second")
+
+    def test_a_schedule_runs_while_other_jobs_wait(self):
+        self.add(*({"name": f"{number}"} for number in range(5)))
+        self.one.ask("schedule", queue=self.place, cron="@yearly", job='{"name": "report"}', options={"priority": "high"})
+        self.make_due()
+        worker = self.work()
+        self.wait(lambda: len(worker.begun) == 6)
+        self.assertEqual(worker.begun[0], "report")
+
+    def test_a_schedule_for_leap_days_waits_for_years(self):
+        self.one.ask("schedule", queue=self.place, cron="0 0 29 2 *", job='{"name": "leap"}', options={})
+        worker = self.work()
+        self.make_due()
+        self.wait(lambda: worker.begun == ["leap"])
+        # The next run is four years later.
+        self.wait(self.ticks)
+
+    def test_the_runs_of_a_unique_schedule_do_not_overlap(self):
+        job = json.dumps({"name": "report", "waits": 600})
+        self.one.ask("schedule", queue=self.place, cron="@yearly", job=job, options={"unique": "report"})
+        workers = [self.work(), self.work()]
+        self.make_due()
+        self.wait(lambda: any(worker.begun for worker in workers))
+        self.make_due()
+        self.wait(lambda: any("skips a run" in worker.log.read_text() for worker in workers))
+        self.assertEqual(self.one.ask("counts", queue=self.place), [0, 0, 1, 0])
+
+    def test_a_failure_is_logged_reported_and_kept(self):
+        (id,) = self.add({"name": "trouble", "fails": True}, attempts=3, backoff=[0], headers={"trace": "t-1"})
+        worker = self.work()
+        _, attempts, result, error, traceback, times = self.wait_until(id, "failed")
+        self.assertEqual((attempts, result, times), (3, None, [True, False, False, True]))
+        self.assertIn("trouble", error)
+        # Swift has no stack, but names the error's type.
+        self.assertRegex(traceback, r"player\.(py|mjs)|PlayedJob")
+        self.wait(lambda: len(worker.failures) == 3)
+        self.assertEqual(worker.failures, [[1, False, "t-1"], [2, False, "t-1"], [3, True, "t-1"]])
+        log = worker.log.read_text()
+        self.assertRegex(log, rf"job {id} of queue .{self.place}. failed in attempt 3, and is not retried")
+        self.assertRegex(log, r"player\.(py|mjs)|PlayedJob")
+
+    def test_a_job_has_its_own_backoff_and_an_error_can_end_its_retries(self):
+        (later,) = self.add({"name": "later", "fails": True}, attempts=5, backoff=[0, 3600])
+        (hopeless,) = self.add({"name": "hopeless", "permanent": True}, attempts=5)
+        worker = self.work()
+        self.assertEqual(self.wait_until(hopeless, "failed")[1], 1)
+        self.wait(lambda: self.state(later)[:2] == ["delayed", 2])
+        self.assertEqual(self.state(later)[-1], [True, True, False, False])
+        self.assertEqual(sorted(worker.begun), ["hopeless", "later", "later"])
+
+    def test_later_jobs_of_a_chain_keep_the_options(self):
+        second = f"{self.place}-second"
+        failing = json.dumps({"name": "second", "fails": True})
+        self.add({"name": failing}, attempts=2, backoff=[0], then=[second], headers={"trace": "t-2"})
+        self.work()
+        worker = self.work(second)
+        self.wait(lambda: len(worker.failures) == 2)
+        self.assertEqual(worker.failures, [[1, False, "t-2"], [2, True, "t-2"]])
+
+    def test_a_worker_goes_on_after_a_time_limit(self):
+        (slow,) = self.add({"name": "slow", "waits": 3600}, attempts=1, limit=1)
+        (quick,) = self.add({"name": "quick"}, priority="low")
+        self.work()
+        self.assertIn("longer than its limit", self.wait_until(slow, "failed")[3])
+        self.wait_until(quick, "done")
+
+    def test_a_queue_is_counted_and_cleared_with_its_keys(self):
+        failed, running = self.add({"name": "bad", "fails": True}, {"name": "long", "waits": 600}, attempts=1)
+        worker = self.work()
+        self.wait(lambda: "long" in worker.begun)
+        (waiting,) = self.add({"name": "waits"}, unique="waits")
+        (delayed,) = self.add({"name": "later"}, unique="later", delay=3600)
+        self.one.ask("schedule", queue=self.place, cron="@yearly", job="report", options={})
+        self.assertEqual(self.one.ask("counts", queue=self.place), [1, 1, 1, 1])
+        self.assertEqual(self.state(running), ["running", 1, None, None, None, [True, False, True, False]])
+        self.assertEqual(self.one.ask("clear", queue=self.place), 3)
+        self.assertEqual(self.one.ask("counts", queue=self.place), [0, 0, 1, 0])
+        self.assertEqual([self.state(id)[0] for id in (failed, waiting, delayed)], ["unknown"] * 3)
+        self.assertEqual(self.cluster.tuples(f"{self.place}%20control", 3), [])
+        self.assertEqual(len(self.cluster.ask_any(f"/v1/spaces/{self.place}%20jobs/hidden", {})["tuples"]), 2)
