@@ -13,6 +13,7 @@ public struct RequestToken: Hashable, Comparable, Sendable {
 
     @inlinable public init(_ rawValue: UInt64) { self.rawValue = rawValue }
     @inlinable public static func < (a: Self, b: Self) -> Bool { a.rawValue < b.rawValue }
+    public func _rawHashValue(seed: Int) -> Int { SaltedHash.of(rawValue, seed: seed) }
 }
 
 /// The actions that the shell must perform. The replica's functions add to them until the shell has performed them and calls `reset()`.

@@ -7,6 +7,15 @@ import ZeroMQ
 
 /// A client that has said hello, as the listener knows it. The replica thread owns this.
 final class ClientConnection {
+    /// The id that a client has given to its request.
+    struct RequestID: Hashable {
+        let rawValue: UInt64
+
+        init(_ rawValue: UInt64) { self.rawValue = rawValue }
+
+        func _rawHashValue(seed: Int) -> Int { SaltedHash.of(rawValue, seed: seed) }
+    }
+
     /// The id by which the ROUTER socket finds the client.
     let routingID: [UInt8]
     /// Identifies the frames of this connection.
@@ -24,8 +33,8 @@ final class ClientConnection {
     /// Whether the client connected with the key of an operator.
     var isOperator = false
     var heardAt: MonotonicTime
-    /// Requests in progress, by the client's ids.
-    var requests: [UInt64: RequestToken] = [:]
+    /// Requests in progress.
+    var requests: [RequestID: RequestToken] = [:]
     /// The replies of this pass.
     var writer = ClientFrameWriter()
     var isDirty = false

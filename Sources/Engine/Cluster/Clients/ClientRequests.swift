@@ -184,7 +184,7 @@ final class ClientRequests {
     }
 
     private func cancel(_ id: UInt64, on connection: ClientConnection, _ replica: inout Replica) {
-        guard let token = connection.requests[id], waiting[token]?.isCancellable == true else { return }
+        guard let token = connection.requests[.init(id)], waiting[token]?.isCancellable == true else { return }
         let isSubscription = replica.isSubscription(token)
         replica.forget(token)
         finish(token)
@@ -201,7 +201,7 @@ final class ClientRequests {
     ) -> RequestToken {
         let token = RequestToken(nextToken)
         nextToken += 1
-        if let earlier = connection.requests.updateValue(token, forKey: id) {
+        if let earlier = connection.requests.updateValue(token, forKey: .init(id)) {
             replica.forget(earlier)
             waiting[earlier] = nil
         }
@@ -212,7 +212,7 @@ final class ClientRequests {
     @discardableResult
     private func finish(_ token: RequestToken) -> Request? {
         guard let request = waiting.removeValue(forKey: token) else { return nil }
-        request.connection.requests[request.id] = nil
+        request.connection.requests[.init(request.id)] = nil
         return request
     }
 

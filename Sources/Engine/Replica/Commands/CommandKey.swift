@@ -1,4 +1,3 @@
-import ByteCoding
 import TupleSpace
 
 /// Identifies a command permanently in the whole cluster.
@@ -19,15 +18,5 @@ public struct CommandKey: Hashable, Sendable {
         self.init(session: SessionID(UInt64(littleEndian: session)), sequence: UInt64(littleEndian: sequence))
     }
 
-    /// Replaces SipHash in `Set` and `Dictionary`. SipHash is too slow here, because a leader hashes each key five times.
-    ///
-    /// Clients choose their keys. Because the salt is secret, they cannot choose many keys that collide.
-    public func _rawHashValue(seed: Int) -> Int {
-        var hash = StableHash(Self.salt &+ UInt64(truncatingIfNeeded: seed))
-        hash.mix(session.rawValue)
-        hash.mix(sequence)
-        return Int(truncatingIfNeeded: hash.value)
-    }
-
-    private static let salt = UInt64.random(in: .min ... .max)
+    public func _rawHashValue(seed: Int) -> Int { SaltedHash.of(session.rawValue, sequence, seed: seed) }
 }
