@@ -9,7 +9,7 @@ import signal
 import threading
 from collections.abc import Callable, Coroutine, Iterator
 from concurrent.futures import Future
-from typing import Any
+from typing import Any, NamedTuple
 
 from . import current_job
 from .attempts import log
@@ -30,6 +30,24 @@ def awaited(function: Callable[..., object]) -> Callable[..., Coroutine[Any, Any
         return await result if inspect.isawaitable(result) else result
 
     return call
+
+
+def in_thread(function: Callable[..., object]) -> Callable[..., Coroutine[Any, Any, object]]:
+    """Wraps a blocking function, so that it runs in another thread."""
+    check_blocking(function)
+
+    async def run(*arguments: object) -> object:
+        call = Call(function, arguments)
+        await asyncio.to_thread(call.run, ends_thread=False)
+        return call.ended.result().get()
+
+    return run
+
+
+def check_blocking(function: Callable[..., object]) -> None:
+    """Raises TypeError for an async function, whose coroutine nobody would await."""
+    if inspect.iscoroutinefunction(function):
+        raise TypeError("this client calls blocking functions: use starling.aio for an async function")
 
 
 async def wind_up(ended: "asyncio.Future[Any]", interrupt: Callable[[], object]) -> bool:
@@ -66,8 +84,14 @@ class Asynchronous:
         try:
             return await asyncio.shield(running)
         except asyncio.CancelledError:
-            await wind_up(running, running.cancel)
-            raise
+            if (task := asyncio.current_task()) and task.cancelling():
+                await wind_up(running, running.cancel)
+                raise
+        try:
+            return running.result()
+        except asyncio.CancelledError as error:
+            # The worker has not cancelled the function. Unless this counts as a failure, the job runs again and again.
+            raise RuntimeError(f"the function ended with {error!r}") from error
 
 
 class CurrentJob(Plain[current_job.CurrentJob]):
@@ -100,8 +124,7 @@ class Threaded:
     """A blocking job function. It runs in the thread that called `work`, or in worker threads if the concurrency is above 1."""
 
     def __init__(self, function: Callable[..., object], portal: Portal, concurrency: int) -> None:
-        if inspect.iscoroutinefunction(function):
-            raise TypeError("this client calls blocking functions: use starling.aio for an async function")
+        check_blocking(function)
         self.function, self.portal, self.concurrency, self.wants_job = function, portal, concurrency, wants_job(function)
         self.calls: queue.SimpleQueue[Call | None] = queue.SimpleQueue()
         # The call in the thread that called `work`.
@@ -113,7 +136,7 @@ class Threaded:
         self.calls.put(call)
         ended = asyncio.wrap_future(call.ended)
         try:
-            return await asyncio.shield(ended)
+            return (await asyncio.shield(ended)).get()
         except asyncio.CancelledError:
             if not await wind_up(ended, call.interrupt) and call.abandon():
                 self.start_thread()
@@ -161,12 +184,28 @@ class Threaded:
             signal.signal(SIGNAL, signal.SIG_DFL)
 
 
+class Outcome(NamedTuple):
+    """A function's result or exception. A future cannot carry the exception itself: it refuses StopIteration, and replaces others."""
+
+    result: object = None
+    error: Exception | None = None
+
+    def get(self) -> object:
+        """Returns the result, or raises the exception."""
+        if isinstance(self.error, StopIteration):
+            # A coroutine would do the same, but without a traceback.
+            raise RuntimeError(f"the function ended with {self.error!r}") from self.error
+        if self.error is not None:
+            raise self.error
+        return self.result
+
+
 class Call:
     """One call of the job function, in one thread."""
 
     def __init__(self, function: Callable[..., object], arguments: tuple[object, ...]) -> None:
         self.function, self.arguments = function, arguments
-        self.ended: Future[object] = Future()
+        self.ended: Future[Outcome] = Future()
         # The id of the thread, while the function runs.
         self.thread: int | None = None
         self.is_interrupted = self.is_abandoned = False
@@ -189,15 +228,17 @@ class Call:
             self.leave()
             self.ended.set_exception(TimeoutError())
         except Exception as error:
-            self.ended.set_exception(error)
+            self.ended.set_result(Outcome(error=error))
         except BaseException as error:
-            if not ends_thread:
-                self.ended.set_exception(RuntimeError(f"the function ended with {error!r}"))
+            if not ends_thread or isinstance(error, asyncio.CancelledError):
+                failure = RuntimeError(f"the function ended with {error!r}")
+                failure.__cause__ = error
+                self.ended.set_exception(failure)
                 return
             self.ended.set_exception(asyncio.CancelledError(repr(error)))
             raise
         else:
-            self.ended.set_result(result)
+            self.ended.set_result(Outcome(result))
 
     def leave(self) -> None:
         """Marks the function as ended. A late interruption is raised here, because Python checks for one whenever a call returns."""

@@ -1,12 +1,11 @@
 """Queues for the blocking client."""
 
-import asyncio
 from collections.abc import Callable
 from typing import Any
 
 from . import queue
 from .attempts import JobFailure
-from .functions import Threaded
+from .functions import Threaded, in_thread
 from .jobs import Backoff
 from .plain_space import Held
 from .portal import Plain, plain
@@ -77,7 +76,7 @@ class Queue(Plain[queue.Queue]):
         A job's own options override `attempts`, `limit`, `keep` and `backoff`.
         """
         # The hook runs in another thread, so that it can use this client.
-        hook = (lambda failure: asyncio.to_thread(on_failure, failure)) if on_failure else None
+        hook = in_thread(on_failure) if on_failure else None
         rules = Rules(timeout, attempts, concurrency, limit, keep, backoff, hook)
         threads = Threaded(function, self._portal, concurrency)
         with termination.later(self.stop):

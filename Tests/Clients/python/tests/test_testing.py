@@ -1,7 +1,10 @@
 """The client for tests, as programs use it, and what it shows of workers."""
 
 import asyncio
+import concurrent.futures
 import json
+import threading
+import time
 import unittest
 from unittest import mock
 
@@ -46,6 +49,23 @@ class TestingTests(unittest.TestCase):
         with self.assertLogs("starling") as logs:
             self.queue.work(function, timeout=0, on_failure=mock.Mock(side_effect=OSError("the tracker is away")))
         self.assertEqual((function.call_count, len(self.queue.failed()), len(logs.output)), (2, 2, 4))
+
+    def test_exceptions_that_mean_something_to_futures_are_ordinary_failures(self):
+        for kind in (StopIteration, concurrent.futures.CancelledError, asyncio.CancelledError, TimeoutError):
+
+            def send(_, kind=kind):
+                raise kind
+
+            with self.subTest(kind):
+                id = self.queue.add("ann", attempts=2, backoff=0)
+                self.queue.work(send, timeout=0, on_failure=send)
+                state = self.queue.state(id)
+                self.assertEqual((state.status, state.attempts), ("failed", 2))
+                self.assertIn("in send", state.traceback)
+
+    def test_a_blocking_client_refuses_an_asynchronous_hook(self):
+        with self.assertRaisesRegex(TypeError, "use starling.aio"):
+            self.queue.work(print, timeout=0, on_failure=asyncio.sleep)
 
     def test_ids_may_be_strings(self):
         id = json.loads(json.dumps(str(self.queue.add("ann"))))
@@ -94,3 +114,15 @@ class AsyncTestingTests(unittest.IsolatedAsyncioTestCase):
             await queue.add_all(["slow", "quick"], limit=0.2, attempts=1)
             self.assertEqual(await queue.work(stubborn, timeout=0), 1)
             released.set()
+
+    async def test_a_function_that_awaits_a_cancelled_task_fails(self):
+        async def send(_):
+            task = asyncio.create_task(asyncio.sleep(60))
+            task.cancel()
+            await task
+
+        async with testing.connect_async() as client:
+            queue = client.queue("mail")
+            id = await queue.add("ann", attempts=2, backoff=0)
+            await asyncio.wait_for(queue.work(send, timeout=0), 30)
+            self.assertIn("in send", (await queue.state(id)).traceback)
