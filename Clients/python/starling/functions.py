@@ -6,10 +6,13 @@ import ctypes
 import inspect
 import queue
 import signal
+import sys
 import threading
 from collections.abc import Callable, Coroutine, Iterator
 from concurrent.futures import Future
+from types import FrameType
 from typing import Any, NamedTuple
+from weakref import WeakKeyDictionary
 
 from . import current_job
 from .attempts import log
@@ -78,9 +81,11 @@ class Asynchronous:
 
     def __init__(self, function: Callable[..., object]) -> None:
         self.function, self.wants_job = awaited(function), wants_job(function)
+        self.running: WeakKeyDictionary[Any, object] = WeakKeyDictionary()
 
     async def __call__(self, what: str, job: current_job.CurrentJob | None) -> object:
-        running = asyncio.create_task(self.function(what, job) if job else self.function(what))
+        coroutine = self.running[asyncio.current_task()] = self.function(what, job) if job else self.function(what)
+        running = asyncio.create_task(coroutine)
         try:
             return await asyncio.shield(running)
         except asyncio.CancelledError:
@@ -92,6 +97,15 @@ class Asynchronous:
         except asyncio.CancelledError as error:
             # The worker has not cancelled the function. Unless this counts as a failure, the job runs again and again.
             raise RuntimeError(f"the function ended with {error!r}") from error
+
+    def frames(self, task: asyncio.Task[object]) -> list[FrameType]:
+        """Returns the stack of the function that this task has called, the innermost frame first."""
+        frames: list[FrameType] = []
+        coroutine = self.running.get(task)
+        while frame := getattr(coroutine, "cr_frame", None):
+            frames.insert(0, frame)
+            coroutine = getattr(coroutine, "cr_await", None)
+        return frames
 
 
 class CurrentJob(Plain[current_job.CurrentJob]):
@@ -129,10 +143,12 @@ class Threaded:
         self.calls: queue.SimpleQueue[Call | None] = queue.SimpleQueue()
         # The call in the thread that called `work`.
         self.call: Call | None = None
+        self.running: dict[object, Call] = {}
 
     async def __call__(self, what: str, job: current_job.CurrentJob | None) -> object:
         arguments = (what, CurrentJob(self.portal, job)) if job else (what,)
-        call = Call(self.function, arguments)
+        task = asyncio.current_task()
+        call = self.running[task] = Call(self.function, arguments)
         self.calls.put(call)
         ended = asyncio.wrap_future(call.ended)
         try:
@@ -141,6 +157,17 @@ class Threaded:
             if not await wind_up(ended, call.interrupt) and call.abandon():
                 self.start_thread()
             raise
+        finally:
+            del self.running[task]
+
+    def frames(self, task: asyncio.Task[object]) -> list[FrameType]:
+        """Returns the stack of the function that this task has called, the innermost frame first."""
+        frames: list[FrameType] = []
+        frame = self.running[task].frame() if task in self.running else None
+        while frame and frame.f_code is not Call.run.__code__:
+            frames.append(frame)
+            frame = frame.f_back
+        return frames
 
     def serve(self, answer: Future[Any]) -> None:
         """Calls the function for each job until `answer`, the result of `work`, is complete."""
@@ -244,6 +271,10 @@ class Call:
         """Marks the function as ended. A late interruption is raised here, because Python checks for one whenever a call returns."""
         with self.lock:
             self.thread = None
+
+    def frame(self) -> FrameType | None:
+        """Returns the innermost frame of the function, or None if it does not run."""
+        return sys._current_frames().get(self.thread or 0)
 
     def abandon(self) -> bool:
         """Lets the thread end when the function does. Returns False if the function has already ended."""

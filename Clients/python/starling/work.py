@@ -5,6 +5,7 @@ import math
 import time
 from collections.abc import Awaitable, Callable, Coroutine
 from dataclasses import dataclass
+from types import FrameType, TracebackType
 from typing import Any, Protocol
 
 from .attempts import LONGEST_PAUSE, JobFailure, log
@@ -28,6 +29,9 @@ class Function(Protocol):
     wants_job: bool
 
     def __call__(self, what: str, job: CurrentJob | None) -> Coroutine[Any, Any, object]: ...
+
+    def frames(self, task: asyncio.Task[object]) -> list[FrameType]:
+        """Returns the stack of the function that this task has called, the innermost frame first."""
 
 
 @dataclass
@@ -171,8 +175,11 @@ class Work:
         if not running.done():
             if job:
                 job.is_late = True
+            late = TimeoutError(f"it took longer than its limit of {limit:g} s")
+            for frame in self.function.frames(running):
+                late.__traceback__ = TracebackType(late.__traceback__, frame, frame.f_lasti, frame.f_lineno or 0)
             running.cancel()
-            await self.fail(held, TimeoutError(f"it took longer than its limit of {limit:g} s"), attempts)
+            await self.fail(held, late, attempts)
             # The function may be cleaning up.
             await asyncio.wait({running})
             return None

@@ -67,6 +67,16 @@ class TestingTests(unittest.TestCase):
         with self.assertRaisesRegex(TypeError, "use starling.aio"):
             self.queue.work(print, timeout=0, on_failure=asyncio.sleep)
 
+    def test_the_traceback_of_a_time_limit_shows_where_the_function_was(self):
+        def hangs(_):
+            for _ in range(3000):
+                time.sleep(0.01)
+
+        for concurrency in (1, 2):
+            id = self.queue.add("ann", attempts=1, limit=0.5)
+            self.queue.work(hangs, timeout=0, concurrency=concurrency)
+            self.assertIn("in hangs", self.queue.state(id).traceback)
+
     def test_ids_may_be_strings(self):
         id = json.loads(json.dumps(str(self.queue.add("ann"))))
         self.assertEqual(self.queue.state(id).status, "waiting")
@@ -126,3 +136,13 @@ class AsyncTestingTests(unittest.IsolatedAsyncioTestCase):
             id = await queue.add("ann", attempts=2, backoff=0)
             await asyncio.wait_for(queue.work(send, timeout=0), 30)
             self.assertIn("in send", (await queue.state(id)).traceback)
+
+    async def test_the_traceback_of_a_time_limit_shows_where_the_coroutine_was(self):
+        async def hangs(_):
+            await asyncio.sleep(30)
+
+        async with testing.connect_async() as client:
+            queue = client.queue("mail")
+            id = await queue.add("ann", attempts=1, limit=0.1)
+            await queue.work(hangs, timeout=0)
+            self.assertIn("in hangs", (await queue.state(id)).traceback)
