@@ -219,7 +219,9 @@ class Work:
         result = "" if result is None else result
         try:
             if self.stopping.is_set() or not isinstance(result, str) or len(result) > SMALL:
-                self.done += await held.store(result, self.rules.keep)
+                # Other slots change `done` while this one waits.
+                is_new = await held.store(result, self.rules.keep)
+                self.done += is_new
                 return None
             urgent = self.taker.alternatives(begins=True)[URGENT]
             is_new, following = await held.store_and_take(result, self.rules.keep, urgent, self.taker.receive)

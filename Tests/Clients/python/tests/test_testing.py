@@ -77,6 +77,11 @@ class TestingTests(unittest.TestCase):
             self.queue.work(hangs, timeout=0, concurrency=concurrency)
             self.assertIn("in hangs", self.queue.state(id).traceback)
 
+    def test_results_that_are_stored_at_the_same_time_are_all_counted(self):
+        barrier = threading.Barrier(4, timeout=30)
+        self.queue.add_all(["ann"] * 20)
+        self.assertEqual(self.queue.work(lambda job: str(barrier.wait()) * 5000, timeout=0, concurrency=4), 20)
+
     def test_ids_may_be_strings(self):
         id = json.loads(json.dumps(str(self.queue.add("ann"))))
         self.assertEqual(self.queue.state(id).status, "waiting")
