@@ -16,6 +16,8 @@ class Termination:
 
     def __init__(self) -> None:
         self.stops: dict[object, Callable[[], object]] = {}
+        # The process that has installed the handler.
+        self.process = 0
         self.was_told = False
 
     @contextlib.contextmanager
@@ -32,7 +34,7 @@ class Termination:
         if self.was_told and not self.stops:
             raise SystemExit(128 + signal.SIGTERM)
         block = object()
-        self.stops[block] = stop
+        self.stops[block], self.process = stop, os.getpid()
         signal.signal(signal.SIGTERM, self.handle)
         try:
             yield
@@ -49,6 +51,9 @@ class Termination:
         """Handles the first SIGTERM."""
         self.was_told = True
         signal.signal(number, signal.SIG_DFL)
+        if self.process != os.getpid():
+            # A job has forked this process, which has no worker to stop.
+            signal.raise_signal(number)
         for stop in [*self.stops.values()]:
             stop()
 

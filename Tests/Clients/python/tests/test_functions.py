@@ -1,6 +1,7 @@
 import asyncio
 import contextlib
 import functools
+import multiprocessing
 import os
 import signal
 import sys
@@ -127,6 +128,17 @@ class PlainWorkTests(unittest.TestCase):
         with self.assertRaises(SystemExit):
             self.queue.work(function)
         self.assertEqual(self.memory.all("q jobs"), [["job", "b"]])
+
+    def test_sigterm_ends_a_process_that_a_job_has_forked(self):
+        def function(_):
+            child = multiprocessing.get_context("fork").Process(target=lambda: os.kill(os.getpid(), signal.SIGTERM))
+            child.start()
+            child.join()
+            return str(child.exitcode)
+
+        id = self.queue.add("job")
+        self.queue.work(function, timeout=0)
+        self.assertEqual(self.queue.result(id), str(-signal.SIGTERM))
 
     def test_a_programs_own_handler_of_sigterm_stays(self):
         handler = mock.Mock()
