@@ -34,6 +34,9 @@ LARGEST = (1 << 20) - 512
 # The most bytes of a job's headers, and the longest pause before a retry.
 HEADERS = 8192
 LONGEST_BACKOFF = 30 * 86_400.0
+# The longest lease of a tuple, and the most bytes of a space's name.
+LONGEST_KEEP = 366 * 86_400.0
+NAME = 128
 
 Backoff: TypeAlias = Sequence[float] | float | None
 
@@ -89,10 +92,12 @@ class Job(NamedTuple):
             raise ValueError(f"priority must be one of {', '.join(PRIORITIES)}, not {priority!r}")
         check_attempts(attempts)
         check_seconds("limit", limit)
-        check_seconds("keep", keep)
+        check_keep(keep)
         if unique is not None and not isinstance(unique, str):
             raise TypeError(f"unique must be a string, not {unique!r}")
         chain = [then] if isinstance(then, str) else [*then]
+        if not all(map(is_queue, chain)):
+            raise ValueError(f"then must be the name of a queue, or a list of them, not {then!r}")
         options: dict[str, Any] = {"attempts": attempts, "limit": limit, "keep": keep, "unique": unique, "then": chain or None}
         options |= {"backoff": pauses(backoff) or None, "headers": checked_headers(headers) or None}
         return cls(what, priority, {name: value for name, value in options.items() if value is not None})
@@ -187,14 +192,26 @@ def retried(spaces: Spaces, id: int) -> list[Alternative]:
 
 def check_attempts(attempts: int | None) -> None:
     """Raises ValueError unless `attempts` is None or a positive integer."""
-    if attempts is not None and (not isinstance(attempts, int) or attempts < 1):
+    if attempts is not None and (not isinstance(attempts, int) or isinstance(attempts, bool) or attempts < 1):
         raise ValueError(f"attempts must be a positive integer, not {attempts!r}")
 
 
 def check_seconds(name: str, seconds: float | None) -> None:
     """Raises ValueError unless `seconds` is None or a positive, finite number."""
-    if seconds is not None and not 0 < seconds < math.inf:
+    if seconds is not None and (isinstance(seconds, bool) or not 0 < seconds < math.inf):
         raise ValueError(f"{name} must be a number of seconds above 0, not {seconds!r}")
+
+
+def check_keep(keep: float | None) -> None:
+    """Raises ValueError unless `keep` is None or a valid lease. The cluster would refuse it only after the job has run."""
+    check_seconds("keep", keep)
+    if keep is not None and keep > LONGEST_KEEP:
+        raise ValueError(f"keep must be at most 366 days, not {keep!r} seconds")
+
+
+def is_queue(name: object) -> bool:
+    """Whether the cluster accepts the name of this queue's space for jobs."""
+    return isinstance(name, str) and len(f"{name} jobs".encode()) <= NAME and not any(each < " " or each == "\x7f" for each in name)
 
 
 def pauses(backoff: Backoff) -> list[float]:

@@ -38,6 +38,8 @@ class Schedules:
 
     async def set(self, name: str, cron: str, zone: str, job: Job) -> None:
         """Adds a schedule, or replaces the one with this name. An identical schedule changes nothing."""
+        if not all(isinstance(text, str) for text in (name, cron, zone)):
+            raise TypeError(f"a schedule's name, times and time zone must be strings, not {name!r}, {cron!r} and {zone!r}")
         times = Cron.read(cron, zone)
         fields = (name, cron, zone, job.what, dict(job.options) | ({} if job.priority == "normal" else {"priority": job.priority}))
         due = milliseconds(times.next(await self.now()))

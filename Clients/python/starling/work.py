@@ -13,7 +13,7 @@ from .current_job import CurrentJob
 from .errors import PermanentError, StarlingError
 from .functions import CLEANING
 from .held_job import HeldJob
-from .jobs import Backoff, check_attempts, check_seconds, pauses
+from .jobs import Backoff, check_attempts, check_keep, check_seconds, pauses
 from .taker import URGENT, Taker
 
 # The maximum length of a result whose request also takes the next job. That request repeats the result for each kind of job.
@@ -50,7 +50,7 @@ class Rules:
         """Raises ValueError for invalid options."""
         check_attempts(self.attempts)
         check_seconds("limit", self.limit)
-        check_seconds("keep", self.keep)
+        check_keep(self.keep)
         pauses(self.backoff)
         if not isinstance(self.concurrency, int) or self.concurrency < 1:
             raise ValueError(f"concurrency must be a positive integer, not {self.concurrency!r}")

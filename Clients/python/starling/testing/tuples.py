@@ -16,6 +16,7 @@ from .matching import bindings, matches
 Holder = tuple[int, int]
 Results = list[Found | int | None]
 LARGEST = 1 << 20
+LONGEST_DELAY = 366 * 86_400
 
 
 @dataclass
@@ -108,6 +109,8 @@ class Tuples:
         ((kind, body),) = step.items()
         fields = [_known(field, variables, results) for field in body.get("tuple") or body["template"]]
         if kind == "write":
+            if not 0 <= body.get("delay", 0.0) <= LONGEST_DELAY:
+                raise StarlingError("malformed", f"a delay is 0 to {LONGEST_DELAY} seconds, not {body['delay']}")
             delay = body["at"] - self.start - self.time if "at" in body else body.get("delay", 0.0)
             return self.write(body["space"], fields, body.get("lease"), delay)
         if kind == "replace":

@@ -2,13 +2,14 @@
 
 import asyncio
 import concurrent.futures
+import datetime
 import json
 import threading
 import time
 import unittest
 from unittest import mock
 
-from starling import PermanentError, between, functions, prefix, testing
+from starling import PermanentError, StarlingError, between, functions, prefix, testing
 
 
 class TestingTests(unittest.TestCase):
@@ -81,6 +82,21 @@ class TestingTests(unittest.TestCase):
         barrier = threading.Barrier(4, timeout=30)
         self.queue.add_all(["ann"] * 20)
         self.assertEqual(self.queue.work(lambda job: str(barrier.wait()) * 5000, timeout=0, concurrency=4), 20)
+
+    def test_options_that_would_be_ignored_or_fail_after_the_work_are_refused(self):
+        for options in ({"attempts": True}, {"limit": True}, {"keep": 400 * 86_400}, {"then": [5]}, {"then": "x" * 128}, {"then": "a\n"}):
+            with self.subTest(options), self.assertRaisesRegex(ValueError, next(iter(options))):
+                self.queue.add("ann", **options)
+        with self.assertRaisesRegex(ValueError, "keep"):
+            self.queue.work(print, timeout=0, keep=400 * 86_400)
+        for arguments in ((5, "@daily", "digest"), ("digest", "@daily", "digest", datetime.UTC)):
+            with self.subTest(arguments), self.assertRaisesRegex(TypeError, "must be strings"):
+                self.queue.schedule(*arguments)
+
+    def test_delays_that_a_server_refuses_are_refused(self):
+        for delay in (-1, float("nan"), 400 * 86_400):
+            with self.subTest(delay), self.assertRaisesRegex(StarlingError, "delay"):
+                self.queue.add("ann", delay=delay)
 
     def test_ids_may_be_strings(self):
         id = json.loads(json.dumps(str(self.queue.add("ann"))))
