@@ -161,6 +161,8 @@ class Work:
             await self.report(await held.count_death(attempts))
             if held.is_over:
                 return None
+        elif held.has_died:
+            log.warning("job %d of queue %r runs again, because its worker died", held.id, held.spaces.queue)
         limit = held.job.limit or self.rules.limit
         held.sessions.heartbeat.limit(held.session, limit)
         job = await CurrentJob.of(held) if self.function.wants_job else None

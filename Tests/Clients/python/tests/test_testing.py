@@ -98,6 +98,13 @@ class TestingTests(unittest.TestCase):
             with self.subTest(delay), self.assertRaisesRegex(StarlingError, "delay"):
                 self.queue.add("ann", delay=delay)
 
+    def test_the_death_of_a_worker_is_logged_if_the_job_has_no_attempts(self):
+        id = self.queue.add("ann")
+        self.client.space("mail running").write(id, "dead worker", "ann", "")
+        with self.assertLogs("starling", "WARNING") as logs:
+            self.assertEqual(self.queue.work(str.upper, timeout=0), 1)
+        self.assertIn("its worker died", logs.output[0])
+
     def test_ids_may_be_strings(self):
         id = json.loads(json.dumps(str(self.queue.add("ann"))))
         self.assertEqual(self.queue.state(id).status, "waiting")
