@@ -235,6 +235,8 @@ class Call:
         self.ended: Future[Outcome] = Future()
         # The id of the thread, while the function runs.
         self.thread: int | None = None
+        # If gevent has replaced threads, that id belongs to this greenlet, and the system does not know it.
+        self.greenlet: Any = None
         self.is_interrupted = self.is_abandoned = False
         self.lock = threading.Lock()
 
@@ -247,7 +249,7 @@ class Call:
             return
         try:
             try:
-                self.thread = threading.get_ident()
+                self.thread, self.greenlet = threading.get_ident(), current_greenlet()
                 result = self.function(*self.arguments)
             finally:
                 self.leave()
@@ -274,7 +276,10 @@ class Call:
 
     def frame(self) -> FrameType | None:
         """Returns the innermost frame of the function, or None if it does not run."""
-        return sys._current_frames().get(self.thread or 0)
+        if self.thread is None:
+            return None
+        frame: FrameType | None = self.greenlet.gr_frame if self.greenlet else sys._current_frames().get(self.thread)
+        return frame
 
     def abandon(self) -> bool:
         """Lets the thread end when the function does. Returns False if the function has already ended."""
@@ -289,7 +294,21 @@ class Call:
             if self.thread is None:
                 return
             self.is_interrupted = True
-            if self.thread == threading.main_thread().ident and SIGNAL and signal.getsignal(SIGNAL) not in (signal.SIG_DFL, signal.SIG_IGN):
+            is_handled = SIGNAL and signal.getsignal(SIGNAL) not in (signal.SIG_DFL, signal.SIG_IGN)
+            if self.greenlet:
+                sys.modules["gevent"].get_hub().loop.run_callback(self.throw)
+            elif SIGNAL and is_handled and self.thread == threading.main_thread().ident:
                 signal.pthread_kill(self.thread, SIGNAL)
             else:
                 ctypes.pythonapi.PyThreadState_SetAsyncExc(ctypes.c_ulong(self.thread), ctypes.py_object(TimeLimitExceeded))
+
+    def throw(self) -> None:
+        """Raises `TimeLimitExceeded` in the function's greenlet, unless the function has ended meanwhile."""
+        if self.thread is not None:
+            self.greenlet.throw(TimeLimitExceeded("the job has exceeded its time limit"))
+
+
+def current_greenlet() -> object:
+    """Returns the running greenlet if gevent has replaced threads, and otherwise None."""
+    monkey = sys.modules.get("gevent.monkey")
+    return sys.modules["gevent"].getcurrent() if monkey and monkey.is_module_patched("threading") else None

@@ -81,6 +81,9 @@ class ApplicationTests(unittest.TestCase):
         code = "import starling; from gevent import monkey; monkey.patch_all(); print(starling.connect().counter('gevent').add())"
         self.assertEqual(self.output(self.start(PYTHON, "-W", "ignore", "-c", code)), "1\n")
 
+    def test_time_limits_work_under_gevent(self):
+        self.output(self.start(PYTHON, "-m", "gevent_checks"))
+
     def test_a_bundled_worker_keeps_a_job_that_computes(self):
         (self.folder / "computing.js").write_text("""import { connect } from "starling";
             (async () => {
