@@ -1,5 +1,8 @@
 """Tasks for test_applications.py, which runs `check` in the shell of the example shop."""
 
+import asyncio
+import sys
+import threading
 import time
 from datetime import timedelta
 
@@ -8,6 +11,7 @@ from django.utils import timezone
 from django_tasks import default_task_backend, signals, task
 
 order = []
+ended = threading.Event()
 
 
 @task(takes_context=True)
@@ -49,3 +53,39 @@ def check():
     assert (sum.return_value, later.status, failed.status) == (5, "READY", "FAILED")
     assert failed.errors[0].exception_class is KeyError and "in broken" in failed.errors[0].traceback, failed.errors
     assert sorted(finished) == ["FAILED"] + ["SUCCESSFUL"] * 4, finished
+
+
+@task
+def exits():
+    sys.exit(2)
+
+
+@task
+def repeat(text, times):
+    return text * times
+
+
+@task
+async def hangs():
+    try:
+        await asyncio.sleep(120)
+    finally:
+        ended.set()
+
+
+def check_extremes():
+    finished = []
+    signals.task_finished.connect(lambda task_result, **_: finished.append(task_result.status), weak=False)
+    default_task_backend.options |= {"attempts": 1}
+    exited, large, too_large = exits.enqueue(), repeat.enqueue("ü" * 300_000, 1), repeat.enqueue("x", 2_000_000)
+    broken_text = repeat.enqueue("\ud800", 2)
+    default_task_backend.options |= {"limit": 1}
+    late = hangs.enqueue()
+    call_command("starling_worker", timeout=0)
+
+    for result in (exited, large, too_large, broken_text, late):
+        result.refresh()
+    assert exited.errors[0].exception_class is SystemExit, exited.errors
+    assert (large.return_value, broken_text.return_value) == ("ü" * 300_000, "\ud800" * 2)
+    assert late.errors[0].exception_class is TimeoutError and ended.wait(60), late.errors
+    assert finished == ["FAILED", "SUCCESSFUL", "FAILED", "SUCCESSFUL", "FAILED"], finished

@@ -77,6 +77,9 @@ class ApplicationTests(unittest.TestCase):
     def test_the_backend_has_all_of_djangos_interface(self):
         self.output(self.start(PYTHON, MANAGE, "shell", "-c", "import django_checks; django_checks.check()"))
 
+    def test_tasks_that_exit_hang_or_are_large_end_once(self):
+        self.output(self.start(PYTHON, MANAGE, "shell", "-c", "import django_checks; django_checks.check_extremes()"))
+
     def test_gevent_may_patch_after_the_import(self):
         code = "import starling; from gevent import monkey; monkey.patch_all(); print(starling.connect().counter('gevent').add())"
         self.assertEqual(self.output(self.start(PYTHON, "-W", "ignore", "-c", code)), "1\n")

@@ -46,7 +46,8 @@ class Call:
 
     @property
     def text(self) -> str:
-        return json.dumps(asdict(self))
+        # Escapes would make most scripts two or three times as large. Only lone surrogates need them.
+        return json.dumps(asdict(self), ensure_ascii=False).encode(errors="backslashreplace").decode()
 
     def result(self, backend: str, queue: str, state: JobState) -> Any:
         """Returns Django's `TaskResult`. Raises ImportError if the task does not exist."""

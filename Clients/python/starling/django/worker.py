@@ -1,19 +1,27 @@
 """Runs one of Django's tasks as a job."""
 
+import asyncio
+import inspect
 import os
 import socket
 from dataclasses import replace
 from datetime import UTC, datetime
+from typing import Any
 
+from asgiref.sync import async_to_sync  # type: ignore[import-not-found]
 from django.db import close_old_connections
 
 from ..attempts import JobFailure
 from ..errors import PermanentError
 from ..functions import CurrentJob
 from ..job_state import JobState, time_of
+from ..jobs import LARGEST
 from .backend import StarlingBackend
 from .calls import Call, TaskFailed
 from .interface import base, exceptions, normalize_json, signals
+
+# Seconds between two checks of whether an async task must be cancelled.
+WATCHING = 0.1
 
 
 class Worker:
@@ -37,10 +45,14 @@ class Worker:
             result = call.result(self.backend.alias, self.queue, state)
             signals.task_started.send(type(self.backend), task_result=result)
             context = [base.TaskContext(task_result=result)] if result.task.takes_context else []
-            value = result.task.call(*context, *call.args, **call.kwargs)
+            if inspect.iscoroutinefunction(result.task.func):
+                value = async_to_sync(until_lost)(job, result.task.acall(*context, *call.args, **call.kwargs))
+            else:
+                value = result.task.call(*context, *call.args, **call.kwargs)
         except PermanentError:
             raise
-        except Exception as error:
+        except (Exception, SystemExit) as error:
+            # Otherwise a task that calls `sys.exit` would end every worker that takes it.
             raise TaskFailed(error) from error
         finally:
             close_old_connections()
@@ -49,9 +61,10 @@ class Worker:
         except (ValueError, TypeError) as error:
             # The task has done its work, so it must not run again.
             raise PermanentError(f"the task's return value is not JSON: {error}") from error
+        stored = result_text(call)
         done = replace(state, status="done", finished_at=datetime.now(UTC))
         signals.task_finished.send_robust(type(self.backend), task_result=call.result(self.backend.alias, self.queue, done))
-        return call.text
+        return stored
 
     def failed(self, failure: JobFailure) -> None:
         """Sends Django's signal when a task has failed for good."""
@@ -69,3 +82,21 @@ class Worker:
             signals.task_finished.send_robust(type(self.backend), task_result=result)
         finally:
             close_old_connections()
+
+
+async def until_lost(job: CurrentJob, coroutine: Any) -> Any:
+    """Awaits an async task, and cancels it if the job is lost. It runs in another thread, which the time limit does not interrupt."""
+    running = asyncio.create_task(coroutine)
+    while not (await asyncio.wait({running}, timeout=WATCHING))[0]:
+        if job.is_lost:
+            running.cancel()
+            break
+    return await running
+
+
+def result_text(call: Call) -> str:
+    """Returns the job's result. Leaves out the arguments if the return value needs their room."""
+    for stored in (call, replace(call, args=[], kwargs={})):
+        if (size := len((text := stored.text).encode())) <= LARGEST:
+            return text
+    raise PermanentError(f"a task's result has at most {LARGEST} bytes, and this has {size}")
