@@ -70,11 +70,26 @@ export function logFailure(logger, { queue, id, attempt, error, retryIn }) {
  */
 export function describe(error) {
     try {
-        return whole(Array.from(String(error).slice(0, 2 * ERROR_LENGTH)).slice(0, ERROR_LENGTH).join(""));
+        return whole(Array.from(textOf(error).slice(0, 2 * ERROR_LENGTH)).slice(0, ERROR_LENGTH).join(""));
     } catch {
         return "an error without a message";
     }
 }
+
+/** @param {any} error */
+function textOf(error) {
+    const text = String(error);
+    // Some libraries throw plain objects. Node's AggregateError for a refused connection has no message.
+    if (text === "[object Object]") return JSON.stringify(error, (_, value) => (typeof value === "bigint" ? `${value}` : value));
+    return Array.isArray(error?.errors) && !error.message ? `${text}: ${error.errors.join("; ")}` : text;
+}
+
+/**
+ * Also recognizes the errors of other realms, such as Node's own errors under Jest.
+ * @param {unknown} value
+ * @returns {value is Error}
+ */
+const isError = (value) => value instanceof Error || Object.prototype.toString.call(value) === "[object Error]";
 
 /**
  * Returns the stacks of an error and of its first causes.
@@ -82,7 +97,7 @@ export function describe(error) {
  */
 function tracebackOf(error) {
     const stacks = [];
-    for (let next = error; next instanceof Error && stacks.length < 5; next = next.cause) {
+    for (let next = error; isError(next) && stacks.length < 5; next = next.cause) {
         // Only V8 begins a stack with the message. A long message must leave room for the calls.
         const [text, stack] = [describe(next), typeof next.stack === "string" ? next.stack : ""];
         const calls = stack.indexOf("\n    at ");

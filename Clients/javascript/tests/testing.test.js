@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
+import { runInNewContext } from "node:vm";
 
 import { any, between, PermanentError, prefix } from "../index.js";
 import { connect } from "../testing.js";
@@ -93,4 +94,16 @@ test("spaces, events, locks, counters and limiters work", async (context) => {
     assert.deepEqual([await limiter.wait({ timeout: 0 }), await limiter.wait({ timeout: 0 })], [true, false]);
     client.advance(60);
     assert.equal(await limiter.wait({ timeout: 0 }), true);
+});
+
+test("thrown objects, aggregate errors and errors of other realms leave a trace", async (context) => {
+    const { queue } = await quiet(context);
+    const stateAfter = async (error) => {
+        const id = await queue.add("ann", { attempts: 1 });
+        await queue.work(() => Promise.reject(error), { timeout: 0 });
+        return await queue.state(id);
+    };
+    assert.equal((await stateAfter({ status: 500, id: 7n })).error, '{"status":500,"id":"7"}');
+    assert.equal((await stateAfter(new AggregateError([new Error("refused"), new Error("away")]))).error, "AggregateError: Error: refused; Error: away");
+    assert.match((await stateAfter(runInNewContext("new Error('away')"))).traceback, /away\n {4}at /);
 });
