@@ -359,7 +359,7 @@ export interface JobState {
     readonly traceback?: string;
 }
 
-/** A failed attempt, as `onFailure` gets it. */
+/** A failed attempt, as `onFailure` gets it. `JSON.stringify` writes its id as a string. */
 export interface JobFailure {
     readonly queue: string;
     readonly id: bigint;

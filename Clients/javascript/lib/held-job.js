@@ -2,7 +2,7 @@ import { attemptSteps, describe, lastFailedAttempt, LONGEST_PAUSE, pauseAfter } 
 import { later, now, since } from "./clock.js";
 import { isCode, StarlingError } from "./errors.js";
 import { Held } from "./held.js";
-import { failureSteps, readJob, resultSteps, traces } from "./job.js";
+import { failureSteps, readJob, resultSteps, traces, withJSON } from "./job.js";
 import { promptSignal } from "./lease.js";
 import { onAbort } from "./signals.js";
 import { any, bind, bound, idOf } from "./templates.js";
@@ -202,7 +202,7 @@ export class HeldJob extends Held {
      * @returns {JobFailure}
      */
     failure(error, retryIn) {
-        return { queue: this.#spaces.queue, id: this.id, job: this.job.what, headers: this.headers, attempt: this.attempt, error, retryIn };
+        return withJSON({ queue: this.#spaces.queue, id: this.id, job: this.job.what, headers: this.headers, attempt: this.attempt, error, retryIn });
     }
 
     /**

@@ -107,3 +107,11 @@ test("thrown objects, aggregate errors and errors of other realms leave a trace"
     assert.equal((await stateAfter(new AggregateError([new Error("refused"), new Error("away")]))).error, "AggregateError: Error: refused; Error: away");
     assert.match((await stateAfter(runInNewContext("new Error('away')"))).traceback, /away\n {4}at /);
 });
+
+test("a hook can write its failure as JSON", async (context) => {
+    const { queue } = await quiet(context);
+    const id = await queue.add("ann", { attempts: 1 });
+    let sent = "{}";
+    await queue.work(() => assert.fail("away"), { timeout: 0, onFailure: (failure) => (sent = JSON.stringify(failure)) });
+    assert.equal(JSON.parse(sent).id, `${id}`);
+});
