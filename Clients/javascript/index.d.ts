@@ -483,7 +483,8 @@ export interface Queue {
     /** Atomically stores the result and ends the job. Resolves to false if the job already has a result, or has returned to the queue. */
     finish(job: Held<[string, Pattern<string>]>, result?: string): Promise<boolean>;
     /**
-     * Records a failed attempt. The job is retried later, unless it has failed `attempts` times. If `signal` is aborted, it is retried at once.
+     * Records a failed attempt. The job is retried later, unless it has failed `attempts` times or the error is a `PermanentError`. If `signal`
+     * is aborted, it is retried at once.
      * @returns whether the job will be retried
      */
     fail(job: Held<[string, Pattern<string>]>, error: unknown, attempts: number, signal?: AbortSignal): Promise<boolean>;

@@ -1,7 +1,7 @@
 import { logFailure } from "./attempts.js";
 import { writeAll } from "./bulk.js";
 import { clear, deleteJob } from "./deleting.js";
-import { isCode, StarlingError } from "./errors.js";
+import { isCode, PermanentError, StarlingError } from "./errors.js";
 import { HeldJob } from "./held-job.js";
 import { countsOf, stateOf } from "./job-state.js";
 import { JOB_OPTIONS, jobId, jobTuple, retrying, Spaces, withJSON } from "./job.js";
@@ -231,7 +231,8 @@ export class Queue {
     async fail(job, error, attempts, signal) {
         const held = this.#ours(job);
         try {
-            return (await held.fail(error, held.job.attempts ?? attempts, signal?.aborted ? [0] : undefined)).retryIn !== null;
+            const most = error instanceof PermanentError ? 1 : (held.job.attempts ?? attempts);
+            return (await held.fail(error, most, signal?.aborted ? [0] : undefined)).retryIn !== null;
         } catch (problem) {
             if (held.isLost) return true;
             throw problem;

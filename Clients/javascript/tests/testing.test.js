@@ -115,3 +115,10 @@ test("a hook can write its failure as JSON", async (context) => {
     await queue.work(() => assert.fail("away"), { timeout: 0, onFailure: (failure) => (sent = JSON.stringify(failure)) });
     assert.equal(JSON.parse(sent).id, `${id}`);
 });
+
+test("a permanent error ends the retries of a job that was taken by hand", async (context) => {
+    const { queue } = await quiet(context);
+    const id = await queue.add("ann", { attempts: 3 });
+    assert.equal(await queue.fail(await queue.take(), new PermanentError("no such address"), 3), false);
+    assert.equal((await queue.state(id)).status, "failed");
+});
