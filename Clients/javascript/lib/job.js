@@ -26,6 +26,8 @@ const MOST_BYTES = 2 ** 20 - 512;
 /** The most bytes of a job's headers, and the longest pause before a retry. */
 const HEADER_BYTES = 8192;
 export const LONGEST_BACKOFF = 30 * 86_400;
+/** The longest lease of a tuple, in seconds. */
+const LONGEST_KEEP = 366 * 86_400;
 export const JOB_OPTIONS = ["priority", "attempts", "limit", "keep", "unique", "then", "backoff", "headers"];
 
 /** @typedef {"jobs" | "results" | "errors" | "failed" | "running" | "control"} Part */
@@ -68,6 +70,15 @@ export function checkCount(name, number) {
  */
 export function checkSeconds(name, seconds) {
     if (seconds !== undefined && !(typeof seconds === "number" && seconds > 0 && seconds < Infinity)) throw malformed(`${name} must be a number of seconds above 0`, seconds);
+}
+
+/**
+ * Throws unless the cluster can keep a result for this time. Otherwise the job would fail after it has done its work.
+ * @param {number | undefined} keep
+ */
+export function checkKeep(keep) {
+    checkSeconds("keep", keep);
+    if (keep !== undefined && keep > LONGEST_KEEP) throw malformed("keep must be seconds, up to 366 days", keep);
 }
 
 /**
@@ -146,7 +157,7 @@ export function jobTuple(what, { priority = "normal", attempts, limit, keep, uni
     if (!PRIORITIES.includes(priority)) throw malformed(`priority must be one of ${PRIORITIES.join(", ")}`, priority);
     checkCount("attempts", attempts);
     checkSeconds("limit", limit);
-    checkSeconds("keep", keep);
+    checkKeep(keep);
     if (unique !== undefined && typeof unique !== "string") throw malformed("unique must be a string", unique);
     const chain = [then].flat();
     for (const queue of chain) if (typeof queue !== "string" || !queue) throw malformed("then must have names of queues", queue);

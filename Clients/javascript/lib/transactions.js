@@ -42,6 +42,7 @@ const encodeExpression = (tuple) => `[${tuple.map((field, index) => (field insta
 function encodeLater({ delay, at }) {
     const seconds = at instanceof Date ? at.getTime() / 1000 : at;
     if (seconds !== undefined && !Number.isFinite(seconds)) throw new StarlingError("malformed", `at must be a Date, or a number of seconds since 1970, not ${String(at)}`);
+    if (typeof at === "number" && at > 1e11) throw new StarlingError("malformed", `at is in seconds since 1970, and ${at} looks like milliseconds: pass a Date`);
     if (delay === Infinity) throw new StarlingError("malformed", "delay must be a number of seconds, up to 366 days");
     return `${encodeSeconds("delay", delay)}${encodeSeconds("at", seconds)}`;
 }

@@ -1,7 +1,7 @@
 import { logFailure, LONGEST_PAUSE } from "./attempts.js";
 import { now, since } from "./clock.js";
 import { PermanentError, StarlingError } from "./errors.js";
-import { checkCount, checkSeconds, pauses } from "./job.js";
+import { checkCount, checkKeep, checkSeconds, pauses } from "./job.js";
 import { encodeSeconds } from "./session.js";
 import { onAbort, unlessAborted } from "./signals.js";
 
@@ -52,7 +52,7 @@ export class Work {
         checkCount("attempts", rules.attempts);
         checkCount("concurrency", concurrency);
         checkSeconds("limit", rules.limit);
-        checkSeconds("keep", rules.keep);
+        checkKeep(rules.keep);
         if (rules.onFailure !== undefined && typeof rules.onFailure !== "function") throw new StarlingError("malformed", "onFailure must be a function");
         this.#logger = logger;
         this.#taker = taker;

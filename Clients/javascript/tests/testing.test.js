@@ -122,3 +122,11 @@ test("a permanent error ends the retries of a job that was taken by hand", async
     assert.equal(await queue.fail(await queue.take(), new PermanentError("no such address"), 3), false);
     assert.equal((await queue.state(id)).status, "failed");
 });
+
+test("milliseconds instead of seconds are refused before a job runs", async (context) => {
+    const { queue } = await quiet(context);
+    const keep = 86_400_000;
+    await assert.rejects(queue.add("ann", { keep }), /keep must be seconds, up to 366 days/);
+    await assert.rejects(queue.work(() => {}, { keep, timeout: 0 }), /keep must be seconds, up to 366 days/);
+    await assert.rejects(queue.add("ann", { at: Date.now() }), /looks like milliseconds/);
+});
