@@ -1,5 +1,6 @@
 import { StarlingError } from "./errors.js";
 import { checkSeconds } from "./job.js";
+import { checkOptions } from "./options.js";
 
 const SPACE = "limits";
 /** The maximum number of permits that one transaction can write. */
@@ -34,7 +35,8 @@ export class Limiter {
      * @param {{ timeout?: number, signal?: AbortSignal }} options
      * @returns {Promise<boolean>} false if the timeout ends first
      */
-    async wait({ timeout = Infinity, signal } = {}) {
+    async wait({ timeout = Infinity, signal, ...others } = {}) {
+        checkOptions("wait", others, ["timeout", "signal"]);
         const [limit, permit] = [["limit", ...this.#rule], ["permit", ...this.#rule]];
         if (!this.#isThere) {
             const permits = Array.from({ length: Number(this.#rule[1]) }, () => ({ write: { space: SPACE, tuple: permit } }));

@@ -2,6 +2,7 @@ import { backoff } from "./backoff.js";
 import { later, now, pause, since } from "./clock.js";
 import { isCode, retryAfterOf, StarlingError } from "./errors.js";
 import { Lease } from "./lease.js";
+import { checkOptions } from "./options.js";
 import { encodeSeconds, random } from "./session.js";
 import { onAbort, unlessAborted } from "./signals.js";
 import { any } from "./templates.js";
@@ -57,7 +58,8 @@ export class Lock {
      * @param {Options} options
      * @returns {Promise<bigint | null>}
      */
-    async acquire({ timeout = Infinity, signal } = {}) {
+    async acquire({ timeout = Infinity, signal, ...others } = {}) {
+        checkOptions("acquire", others, ["timeout", "signal"]);
         encodeSeconds("timeout", timeout);
         if (this.isHeld) throw new StarlingError("busy", `the lock "${this.#name}" is already held by this object`);
         signal?.throwIfAborted();

@@ -83,7 +83,8 @@ export class Space {
      * @param {Template} template
      * @param {{ signal?: AbortSignal }} options
      */
-    async put(fields, template, { signal } = {}) {
+    async put(fields, template, { signal, ...others } = {}) {
+        checkOptions("put", others, OPTIONS);
         const tuple = encodeTuple(fields);
         const read = `{"read":{"space":${this.#name},"template":${encodeTemplate(template)}}}`;
         const write = `{"write":{"space":${this.#name},"tuple":${tuple}}}`;
@@ -262,6 +263,7 @@ export class Space {
      * @param {{ from?: string, signal?: AbortSignal }} [options]
      */
     events(template, options) {
+        checkOptions("events", options, [...OPTIONS, "beginning", "silence"]);
         return new Events(this.#store.servers, this.#path, template, options);
     }
 

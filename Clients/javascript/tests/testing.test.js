@@ -71,6 +71,10 @@ test("unknown options are refused", async (context) => {
         retries: () => queue.work(() => {}, { retries: 3 }),
         wait: () => client.space("s").take([any], { wait: 3 }),
         ttl: async () => client.lock("l", { ttl: 3 }),
+        retryCount: () => client.lock("l").use(() => {}, { retryCount: 0 }),
+        timout: () => client.limiter("mail", 1, 60).wait({ timout: 0 }),
+        upsert: () => client.space("s").put([1], [any], { upsert: true }),
+        since: async () => client.space("s").events([any], { since: "0.0" }),
     };
     for (const [name, call] of Object.entries(calls)) await assert.rejects(call, { code: "malformed", message: new RegExp(`has no option "${name}"; it knows`) });
     assert.equal((await queue.counts()).waiting, 0);
