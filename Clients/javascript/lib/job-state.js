@@ -57,7 +57,7 @@ async function find(client, spaces, id) {
     if (located?.fields[0] === "job") {
         const job = located.fields[1];
         if (!located.isHidden) return { status: "waiting", job };
-        if (located.reservation) return { status: "delayed", job, dueAt: new Date(Date.now() + located.seconds * 1000) };
+        if (located.reservation) return { status: "delayed", job, dueAt: new Date(client.store.servers.wallClock() + located.seconds * 1000) };
         const running = await first("running", id, text, text, text);
         return { status: "running", job, ...(running && { startedAt: timeOf(running.id), worker: running.fields[1], progress: running.fields[3] }) };
     }

@@ -58,6 +58,11 @@ export class Servers {
         this.keeper = new Keeper(this);
     }
 
+    /** Returns the milliseconds since 1970. The client for tests has a clock of its own. */
+    wallClock() {
+        return Date.now();
+    }
+
     /** The latest position that a server has reported. */
     get position() {
         return this.#position;

@@ -134,3 +134,12 @@ test("milliseconds instead of seconds are refused before a job runs", async (con
     await assert.rejects(queue.work(() => {}, { keep, timeout: 0 }), /keep must be seconds, up to 366 days/);
     await assert.rejects(queue.add("ann", { at: Date.now() }), /looks like milliseconds/);
 });
+
+test("the due time of a retry follows the clock of the test", async (context) => {
+    const { client, queue } = await quiet(context);
+    client.advance(86_400);
+    const id = await queue.add("ann", { attempts: 2, backoff: 60 });
+    await queue.work(() => assert.fail("away"), { timeout: 0, onFailure: () => queue.stop() });
+    const { addedAt, dueAt } = await queue.state(id);
+    assert.equal(Math.round((dueAt - addedAt) / 60_000), 1);
+});

@@ -23,6 +23,10 @@ export class MemoryServers {
         return this.#tuples.position;
     }
 
+    wallClock() {
+        return this.#tuples.now * 1000;
+    }
+
     /** @param {number} seconds */
     advance(seconds) {
         if (!(seconds >= 0 && seconds < Infinity)) throw new StarlingError("malformed", `the clock only moves forward, not by ${seconds} s`);
