@@ -19,7 +19,8 @@ let wasTold = false;
 export async function untilTerminated(stop, work) {
     if (!isNode) return await work();
     if (wasTold && !works.size) process.exit(128 + 15);
-    if (!works.size) process.once("SIGTERM", handle);
+    // This listener must come first. Otherwise Node would remove a `once` listener of the program before `handle` can see it.
+    if (!works.size) process.prependOnceListener("SIGTERM", handle);
     const key = {};
     works.set(key, stop);
     try {

@@ -143,3 +143,10 @@ test("the due time of a retry follows the clock of the test", async (context) =>
     const { addedAt, dueAt } = await queue.state(id);
     assert.equal(Math.round((dueAt - addedAt) / 60_000), 1);
 });
+
+test("SIGTERM is left to a program that handles it with once", async (context) => {
+    const { queue } = await quiet(context);
+    process.once("SIGTERM", () => {});
+    await queue.addAll(["ann", "bob"]);
+    assert.equal(await queue.work((job) => void (job === "ann" && process.emit("SIGTERM")), { timeout: 0 }), 2);
+});

@@ -7,7 +7,7 @@ declare const process: {
     kill(pid: number, signal: "SIGTERM" | 0): void;
     exit(code: number): never;
     emitWarning(message: string): void;
-    once(event: "SIGTERM", listener: () => void): void;
+    prependOnceListener(event: "SIGTERM", listener: () => void): void;
     removeListener(event: "SIGTERM", listener: () => void): void;
     listenerCount(event: "SIGTERM"): number;
 };
