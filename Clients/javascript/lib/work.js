@@ -167,15 +167,23 @@ export class Work {
         const { keep } = this.#rules;
         if (held.isOver) this.#done++;
         else if (this.#stopping.signal.aborted || typeof result !== "string" || result.length > SHORT) {
-            const isFirst = await held.store(result, keep);
-            this.#done += Number(isFirst);
+            this.#count(held, await held.store(result, keep));
         } else {
             const { isFirst, next } = await held.storeAndTake(result, keep, this.#taker);
-            this.#done += Number(isFirst);
+            this.#count(held, isFirst);
             if (!this.#stopping.signal.aborted) return next;
             await next?.release();
         }
         return null;
+    }
+
+    /**
+     * @param {HeldJob} held
+     * @param {boolean} isStored false if there was a result with the same id
+     */
+    #count(held, isStored) {
+        if (isStored) this.#done++;
+        else this.#logger.warn(`starling: the result of job ${held.id} is dropped, and its chain ends, because its id already has a result. A chain can use each queue only once`);
     }
 
     /**
