@@ -1,3 +1,4 @@
+import ByteCoding
 import Testing
 
 @testable import TupleSpace
@@ -64,6 +65,19 @@ struct ReservationTests {
         test.harness.machine.reservations.remove(1)
         test.write(2)
         #expect(test.send(.reserve(1_000))?.first == 2)
+    }
+
+    @Test("is not listed on the replica thread if that would search too many sessions")
+    func longListing() {
+        var test = TestMachine(level: FeatureLevels.manyReservations)
+        test.write(1)
+        test.send(.take(space: "s", template: Template([.any]), timeout: .none, holds: true))
+        var (query, reply) = (ByteWriter(), ByteWriter())
+        Query.hidden(space: "s", after: nil, limit: 1).encode(into: &query)
+        let answers = [0, 100].map { limit in
+            query.bytes.withUnsafeBytes { test.machine.answer(encoded: $0, lookingAt: limit, into: &reply) }
+        }
+        #expect(answers == [false, true])
     }
 
     @Test("is limited only by memory, and is counted and listed without a look at the others")

@@ -12,7 +12,7 @@ enum HiddenSelection {
 
 /// Tuples that are in a space but that no template finds: a session or a reservation holds them. Delayed tuples have a reservation, too.
 ///
-/// These queries run on the replica thread, so their time must not grow with the number of reservations.
+/// For a caller who may read everything, the time of these queries does not grow with the number of reservations.
 extension StateMachine {
     /// A page of the hidden tuples that the caller may read.
     func hidden(in space: String, _ selection: HiddenSelection, limit: Int, for caller: Caller) -> Reply {
@@ -39,6 +39,14 @@ extension StateMachine {
         }
         return more && page.isEmpty ? .failed(.templateTooBroad) : .hidden(page, more: more)
     }
+
+    /// The most sessions and tuples that `hidden` examines besides those of its page.
+    func hiddenExamined(in space: String, for caller: Caller) -> Int {
+        sessionsExamined + (access(to: space, for: caller).0.isEverything ? 0 : reservations.count)
+    }
+
+    /// The number of sessions that are searched for held tuples.
+    var sessionsExamined: Int { tuples.heldCount > reservations.count ? table.count : 0 }
 
     func locate(_ id: TupleID, in space: String, for caller: Caller) -> Reply {
         let (permission, number) = access(to: space, for: caller)
@@ -107,7 +115,7 @@ extension StateMachine {
 
     /// Ascending by the tuple's id.
     private func sessionHolders(in space: UInt16) -> [Holder] {
-        guard tuples.heldCount > reservations.count else { return [] }
+        guard sessionsExamined > 0 else { return [] }
         var found: [Holder] = []
         for id in table.ids {
             guard let slot = table.slot(of: id) else { continue }

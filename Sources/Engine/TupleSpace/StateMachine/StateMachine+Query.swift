@@ -48,9 +48,12 @@ extension StateMachine {
             guard tuples.heldCount == 0 || tuples.count <= limit else { return false }
             countHeld(in: space, before: id, for: caller).encode(into: &reply)
         case .hidden(let space, let selection, let page):
+            guard hiddenExamined(in: space, for: caller) <= limit else { return false }
             hidden(in: space, selection, limit: page, for: caller).encode(into: &reply)
         case .counts(let space): counts(of: space, for: caller).encode(into: &reply)
-        case .locate(let space, let id): locate(id, in: space, for: caller).encode(into: &reply)
+        case .locate(let space, let id):
+            guard !tuples.isHeld(id.rawValue) || sessionsExamined <= limit else { return false }
+            locate(id, in: space, for: caller).encode(into: &reply)
         case .read, .readAll, .count:
             guard SpaceName.isValid(query.space) else {
                 Reply.failed(.invalidSpace).encode(into: &reply)
