@@ -233,3 +233,12 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, job: starling, queue: mail}
             exp_annotations: {summary: "Jobs wait in the queue mail, and nobody works on them", description: "Start a worker, or pause or clear the queue. docs/programming/queues.md"}
+  - interval: 1m
+    input_series:
+      - {series: 'starling_queues{job="starling", instance="a"}', values: '201x20'}
+    alert_rule_test:
+      - eval_time: 12m
+        alertname: StarlingQueuesWithoutMetrics
+        exp_alerts:
+          - exp_labels: {severity: warning, job: starling}
+            exp_annotations: {summary: "There are 201 queues, and only the first 200 by name have metrics and alerts", description: "Clear the queues that nobody needs: starling queue list. docs/programming/queues.md"}

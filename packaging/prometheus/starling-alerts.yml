@@ -149,6 +149,13 @@ groups:
         annotations:
           summary: "Jobs wait in the queue {{ $labels.queue }}, and nobody works on them"
           description: "Start a worker, or pause or clear the queue. docs/programming/queues.md"
+      - alert: StarlingQueuesWithoutMetrics
+        expr: max by (job) (starling_queues{job=~"starling.*"}) > 200
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "There are {{ $value }} queues, and only the first 200 by name have metrics and alerts"
+          description: "Clear the queues that nobody needs: starling queue list. docs/programming/queues.md"
       - alert: StarlingVersionsDiffer
         expr: count by (job) (count by (job, version) (starling_server_info{job=~"starling.*"})) > 1
         for: 1d

@@ -9,6 +9,8 @@ public struct QueueOverview: Equatable, Sendable {
     public var later: Int
     public var failed: UInt64
     public var isPaused: Bool
+    /// Schedules that are due, and wait for a worker to add their jobs.
+    package var dueSchedules: UInt64 = 0
 }
 
 /// A job that waits, comes later or is worked on.
@@ -68,7 +70,7 @@ extension QueueActions {
             return QueueOverview(
                 name: spaces.name, waiting: jobs.map(\.visible).reduce(0, +), running: Int(clamping: counts.held),
                 later: Int(clamping: jobs.map(\.reserved).reduce(0, +)), failed: failed.count,
-                isPaused: paused.count > 0)
+                isPaused: paused.count > 0, dueSchedules: counts.groups.first { $0.fields == 3 }?.visible ?? 0)
         } catch {
             guard consistency == .linearizable, error.code == .notAllowed || error.code == .malformed else {
                 throw error

@@ -20,7 +20,7 @@ enum QueueMetrics {
             guard let queue = readable else { continue }
             let label = MetricFamily.Label("queue", name)
             let counts: [(String, Double)] = [
-                ("waiting", Double(queue.waiting)), ("delayed", Double(queue.later)),
+                ("waiting", Double(queue.waiting + queue.dueSchedules)), ("delayed", Double(queue.later)),
                 ("running", Double(queue.running)), ("failed", Double(queue.failed)),
             ]
             for (state, count) in counts {

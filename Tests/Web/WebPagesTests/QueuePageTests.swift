@@ -69,6 +69,9 @@ struct QueuePageTests {
             for (state, count) in [("waiting", 1), ("delayed", 0), ("running", 0), ("failed", 1)] {
                 #expect(metrics.contains("starling_queue_jobs{queue=\"photos\",state=\"\(state)\"} \(count)\n"))
             }
+            // A schedule that is due needs a worker, too.
+            _ = try await program.write(Tuple(["tick", 1, 2]), to: "photos jobs", key: nil)
+            #expect(try await alice.get("/metrics").body.contains("queue=\"photos\",state=\"waiting\"} 2\n"))
         }
     }
 
