@@ -95,7 +95,7 @@ const actions = {
 
 /** Runs a job, whose JSON text describes its behaviour. */
 async function work(text) {
-    const { name, dies, computes = 0, waits = 0, fails, permanent, nothing } = JSON.parse(text);
+    const { name, dies, computes = 0, waits = 0, fails, permanent, nothing, returns } = JSON.parse(text);
     say({ begun: name });
     if (dies) process.kill(process.pid, "SIGKILL");
     // Block the event loop.
@@ -103,6 +103,7 @@ async function work(text) {
     await new Promise((resolve) => setTimeout(resolve, waits * 1000));
     if (fails) throw new Error(name);
     if (permanent) throw new PermanentError(name);
+    if (returns) return "x".repeat(returns);
     return nothing ? undefined : name;
 }
 

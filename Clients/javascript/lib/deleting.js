@@ -1,4 +1,5 @@
 import { pause } from "./clock.js";
+import { isCode } from "./errors.js";
 import { complete, listHidden, locate } from "./hidden.js";
 import { any } from "./templates.js";
 
@@ -30,15 +31,21 @@ export async function deleteJob(client, spaces, id) {
 
 /**
  * Deletes all waiting, delayed and failed jobs, and frees their unique keys. Returns the number of deleted jobs.
+ * If another user has delayed a job, this deletes all else, and then throws `not-allowed`.
  * @param {Tuplespace} client
  * @param {Spaces} spaces
  */
 export async function clear(client, spaces) {
     const [jobs, control, text] = [spaces.name("jobs"), client.space(spaces.name("control")), any(String)];
     let count = 0;
+    let refusal;
+    const note = (/** @type {unknown} */ error) => {
+        if (!isCode(error, "not-allowed")) throw error;
+        refusal = error;
+    };
     // Delayed jobs come first, because they become waiting ones.
     for (let page, after = 0n; (page = await listHidden(client.store, jobs, after)).length; after = page[page.length - 1].id) {
-        const deleted = await Promise.all(page.map(({ fields, reservation }) => fields[0] === "job" && reservation && complete(client.store, reservation)));
+        const deleted = await Promise.all(page.map(({ fields, reservation }) => fields[0] === "job" && reservation && complete(client.store, reservation).catch(note)));
         count += deleted.filter(Boolean).length;
     }
     for (const template of [["job", text], ["job", text, text, any(Object)]]) count += await takeAll(client.space(jobs), template);
@@ -49,6 +56,7 @@ export async function clear(client, spaces) {
         await Promise.all(page.map(async (key) => (await locate(client.store, jobs, key.fields[2])) ?? control.remove(key.id)));
         after = page.next;
     }
+    if (refusal) throw refusal;
     return count;
 }
 

@@ -149,10 +149,11 @@ export function readJob([, what, priority = "normal", options = {}]) {
 
 /**
  * Returns a job's tuple. A job without options uses the short form, which is the only one that workers of earlier releases know.
+ * @param {string} queue the name of the job's queue
  * @param {unknown} what
  * @param {JobOptions} options
  */
-export function jobTuple(what, { priority = "normal", attempts, limit, keep, unique, then = [], backoff, headers = {} } = {}) {
+export function jobTuple(queue, what, { priority = "normal", attempts, limit, keep, unique, then = [], backoff, headers = {} } = {}) {
     if (typeof what !== "string") throw new StarlingError("malformed", `a job must be a string, such as the result of JSON.stringify(…), not ${typeof what}`);
     if (!PRIORITIES.includes(priority)) throw malformed(`priority must be one of ${PRIORITIES.join(", ")}`, priority);
     checkCount("attempts", attempts);
@@ -160,7 +161,9 @@ export function jobTuple(what, { priority = "normal", attempts, limit, keep, uni
     checkKeep(keep);
     if (unique !== undefined && typeof unique !== "string") throw malformed("unique must be a string", unique);
     const chain = [then].flat();
-    for (const queue of chain) if (typeof queue !== "string" || !queue) throw malformed("then must have names of queues", queue);
+    for (const next of chain) if (typeof next !== "string" || !next) throw malformed("then must have names of queues", next);
+    // Each queue files its result under the first job's id, so it cannot have two.
+    if (new Set([queue, ...chain]).size <= chain.length) throw malformed("then must name each queue only once, and not the job's own", chain.join(", "));
     const list = pauses(backoff);
     const all = { attempts, limit, keep, unique, then: chain.length ? chain : undefined, backoff: list.length ? list : undefined, headers: checkedHeaders(headers) };
     const options = Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined));

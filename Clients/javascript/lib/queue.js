@@ -56,7 +56,7 @@ export class Queue {
      */
     async add(job, { delay, at, ...options } = {}) {
         checkOptions("add", options, ADDING);
-        const write = { write: { space: this.jobs, tuple: jobTuple(job, options), delay, at } };
+        const write = { write: { space: this.jobs, tuple: jobTuple(this.#spaces.queue, job, options), delay, at } };
         if (options.unique === undefined) return await this.#written([{ steps: [write] }]);
         const space = this.#spaces.name("control");
         const there = { guard: { read: { space, template: ["unique", options.unique, any(BigInt)] } } };
@@ -82,7 +82,7 @@ export class Queue {
         checkOptions("addAll", options, ADDING);
         if (!Array.isArray(jobs)) throw new StarlingError("malformed", `addAll takes an array of jobs, not ${typeof jobs}`);
         if (options.unique !== undefined) throw new StarlingError("malformed", "jobs that are added at once cannot have the same unique key: add them one by one");
-        const written = await writeAll(this.#client.store, this.jobs.name, jobs.map((job) => jobTuple(job, options)), { delay, at, atOnce: AT_ONCE });
+        const written = await writeAll(this.#client.store, this.jobs.name, jobs.map((job) => jobTuple(this.#spaces.queue, job, options)), { delay, at, atOnce: AT_ONCE });
         return written.map(({ id }) => id);
     }
 
@@ -93,7 +93,7 @@ export class Queue {
      */
     async ask(job, { timeout = 60, signal, ...others } = {}) {
         checkOptions("ask", others, WAITING);
-        const { id } = await this.jobs.writeTuple(jobTuple(job), { lease: timeout, signal });
+        const { id } = await this.jobs.writeTuple(jobTuple(this.#spaces.queue, job), { lease: timeout, signal });
         const answered = { guard: { take: { space: this.results, template: [`${id}`, any(String)] } } };
         const givenUp = { guard: { read: { space: this.#spaces.name("failed"), template: [`${id}`, any(String), any(String)] } } };
         const done = await this.#client.run([answered, givenUp], { timeout, signal });

@@ -31,7 +31,7 @@ export class Schedules {
      */
     async set(name, cron, job, { zone = "UTC", ...options } = {}) {
         const times = new Cron(cron, zone);
-        const [, what, priority = "normal", others = {}] = jobTuple(job, options);
+        const [, what, priority = "normal", others = {}] = jobTuple(this.#spaces.queue, job, options);
         const space = this.#spaces.name("control");
         const tuple = ["schedule", name, cron, zone, what, priority === "normal" ? others : { .../** @type {object} */ (others), priority }];
         const { id } = await this.#client.space(space).writeTuple(["now"], { lease: 1 });

@@ -127,6 +127,11 @@ export class Taker {
         }
     }
 
+    /** The name of the queue. */
+    get queue() {
+        return this.#spaces.queue;
+    }
+
     /** Waits until aborted takes have released their jobs. */
     async settle() {
         await this.#client.store.settle();

@@ -136,6 +136,7 @@ export class Work {
         const attempts = held.job.attempts ?? this.#rules.attempts;
         const limit = held.job.limit ?? this.#rules.limit;
         if (held.hasDied && attempts) await this.#report(await held.countDeath(attempts));
+        else if (held.hasDied) this.#logger.warn(`starling: job ${held.id} of queue "${this.#taker.queue}" runs again, because its worker died`);
         if (held.isOver) return null;
         const end = limit ? held.limit(limit) : () => {};
         let hasReturned = false;
@@ -151,7 +152,7 @@ export class Work {
             return await this.#store(held, result ?? "");
         } catch (error) {
             // If the function has done its work, another attempt would give an invalid result again.
-            await this.#failed(held, error, error instanceof PermanentError || (hasReturned && attempts) ? 1 : attempts);
+            await this.#failed(held, error, error instanceof PermanentError || (hasReturned && !held.isOver) ? 1 : attempts);
         } finally {
             end();
         }
@@ -183,7 +184,7 @@ export class Work {
      */
     #count(held, isStored) {
         if (isStored) this.#done++;
-        else this.#logger.warn(`starling: the result of job ${held.id} is dropped, and its chain ends, because its id already has a result. A chain can use each queue only once`);
+        else this.#logger.warn(`starling: the result of job ${held.id} is dropped, because its id already has a result`);
     }
 
     /**

@@ -302,3 +302,12 @@ test("what is no option is refused before anything is written", async () => {
     assert.throws(() => client.limiter("api", 901, 1), { code: "malformed", message: /900/ });
     assert.equal(await traces("refused"), 0);
 });
+
+test("clear deletes all else if another user has delayed a job", async () => {
+    const [ann, bob] = await Promise.all(["ann", "bob"].map((user) => connect({ token: demo.run("admin", "token", "create", "--user", user).trim() })));
+    await ann.queue("shared").add("ann's", { delay: 3600 });
+    await bob.queue("shared").add("bob's", { unique: "bob" });
+    await assert.rejects(bob.queue("shared").clear(), { code: "not-allowed" });
+    assert.deepEqual({ ...(await bob.queue("shared").counts()) }, { waiting: 0, delayed: 1, running: 0, failed: 0, isPaused: false });
+    await Promise.all([ann.close(), bob.close()]);
+});

@@ -151,9 +151,9 @@ test("SIGTERM is left to a program that handles it with once", async (context) =
     assert.equal(await queue.work((job) => void (job === "ann" && process.emit("SIGTERM")), { timeout: 0 }), 2);
 });
 
-test("a chain that uses a queue twice does not end silently", async (context) => {
+test("a second result for an id is not dropped silently", async (context) => {
     const { queue, lines } = await quiet(context);
-    await queue.add("ann", { then: ["mail", "archive"] }); // oxlint-disable-line unicorn/no-thenable -- an option of jobs
+    await queue.results.write(`${await queue.add("ann")}`, "first");
     await queue.work((job) => job, { timeout: 0 });
-    assert.match(lines.join(), /is dropped, and its chain ends/);
+    assert.match(lines.join(), /is dropped, because its id already has a result/);
 });

@@ -2,6 +2,7 @@
 
 import asyncio
 
+from .errors import StarlingError
 from .jobs import Spaces
 from .operations import Complete, Found, Hidden, Locate, ReadAll, Remove, TakeAll, Transaction
 from .sessions import Sessions
@@ -33,17 +34,33 @@ async def delete(sessions: Sessions, spaces: Spaces, id: int) -> bool:
 
 
 async def clear(sessions: Sessions, spaces: Spaces) -> int:
-    """Deletes all waiting, delayed and failed jobs, and frees their unique keys. Returns the number of deleted jobs."""
+    """Deletes all waiting, delayed and failed jobs, and frees their unique keys. Returns the number of deleted jobs.
+
+    If another user has delayed a job, this deletes all else, and then raises `not-allowed`.
+    """
     count = after = 0
+    refusals: list[StarlingError] = []
+
+    async def complete(reservation: int) -> bool:
+        try:
+            return await sessions.do(Complete(reservation))
+        except StarlingError as error:
+            if error.code != "not-allowed":
+                raise
+            refusals[:] = [error]
+            return False
+
     # Delayed jobs come first, because they become waiting ones.
     while hidden := await sessions.cluster.ask(Hidden(spaces.jobs, after, PAGE)):
         delayed = [each.reservation for each in hidden if each.reservation is not None and each.fields[0] == "job"]
-        count += sum(await asyncio.gather(*(sessions.do(Complete(reservation)) for reservation in delayed)))
+        count += sum(await asyncio.gather(*map(complete, delayed)))
         after = hidden[-1].id
     count += await _take_all(sessions, spaces.jobs, "job", str) + await _take_all(sessions, spaces.jobs, "job", str, str, dict)
     count += await _take_all(sessions, spaces.failed, str, str, str)
     await _take_all(sessions, spaces.control, "options", ANY, ANY, ANY, ANY)
     await _free_keys(sessions, spaces)
+    if refusals:
+        raise refusals[0]
     return count
 
 

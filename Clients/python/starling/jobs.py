@@ -75,6 +75,7 @@ class Job(NamedTuple):
     @classmethod
     def make(
         cls,
+        queue: str,
         what: str,
         priority: str = "normal",
         attempts: int | None = None,
@@ -85,7 +86,7 @@ class Job(NamedTuple):
         backoff: Backoff = None,
         headers: Mapping[str, str] | None = None,
     ) -> "Job":
-        """Creates a job. Raises TypeError or ValueError for invalid arguments."""
+        """Creates a job for this queue. Raises TypeError or ValueError for invalid arguments."""
         if not isinstance(what, str):
             raise TypeError(f"a job must be a string, such as JSON, not {what!r}")
         if priority not in PRIORITIES:
@@ -98,6 +99,9 @@ class Job(NamedTuple):
         chain = [then] if isinstance(then, str) else [*then]
         if not all(map(is_queue, chain)):
             raise ValueError(f"then must be the name of a queue, or a list of them, not {then!r}")
+        # Each queue files its result under the first job's id, so it cannot have two.
+        if len({queue, *chain}) <= len(chain):
+            raise ValueError(f"then must name each queue only once, and not the job's own: {then!r}")
         options: dict[str, Any] = {"attempts": attempts, "limit": limit, "keep": keep, "unique": unique, "then": chain or None}
         options |= {"backoff": pauses(backoff) or None, "headers": checked_headers(headers) or None}
         return cls(what, priority, {name: value for name, value in options.items() if value is not None})

@@ -8,7 +8,7 @@ from typing import Any, NamedTuple
 from . import deleting
 from .attempts import JobFailure
 from .bulk import write_all
-from .errors import NoMatch, StarlingError
+from .errors import NoMatch, PermanentError, StarlingError
 from .functions import Asynchronous, awaited
 from .held import Held
 from .held_job import HeldJob
@@ -71,7 +71,7 @@ class Queue:
         - backoff: the seconds before the first, second and later retries. The last number repeats. The default is 1, 2, 4 … 300.
         - headers: strings that the worker gets with the job, such as the id of a trace.
         """
-        made = Job.make(job, priority, attempts, limit, keep, unique, then, backoff, headers)
+        made = Job.make(self._spaces.queue, job, priority, attempts, limit, keep, unique, then, backoff, headers)
         steps = [write(self._spaces.jobs, *made.fields, delay=delay, at=at)]
         alternatives = [transaction(*steps)]
         if unique is not None:
@@ -101,7 +101,7 @@ class Queue:
         """Adds many jobs, and returns their ids. Each batch of up to 500 is added atomically. The options are those of `add`."""
         if isinstance(jobs, str):
             raise TypeError("add_all takes a list of jobs: use add for one job")
-        made = [Job.make(job, priority, attempts, limit, keep, None, then, backoff, headers) for job in jobs]
+        made = [Job.make(self._spaces.queue, job, priority, attempts, limit, keep, None, then, backoff, headers) for job in jobs]
         return await write_all(self._sessions, [write(self._spaces.jobs, *job.fields, delay=delay, at=at) for job in made], 500)
 
     async def ask(self, job: str, timeout: float = 60.0) -> str:
@@ -162,7 +162,8 @@ class Queue:
         replaces the old one. If runs were missed while no worker was running, the job runs once. The options are those of `add`.
         With `unique`, runs do not overlap: a run is skipped while the previous one is waiting or running.
         """
-        await self._schedules.set(name, cron, zone, Job.make(job, priority, attempts, limit, keep, unique, then, backoff, headers))
+        made = Job.make(self._spaces.queue, job, priority, attempts, limit, keep, unique, then, backoff, headers)
+        await self._schedules.set(name, cron, zone, made)
 
     async def unschedule(self, name: str) -> bool:
         """Removes a schedule. Returns False if it does not exist."""
@@ -208,7 +209,7 @@ class Queue:
         """Records a failed attempt. Returns True if the job will be retried later, and False if it has failed `attempts` times."""
         assert isinstance(job, HeldJob), "`take` returns the jobs that can fail"
         try:
-            failure = await job.fail(error, job.job.attempts or attempts)
+            failure = await job.fail(error, 1 if isinstance(error, PermanentError) else job.job.attempts or attempts)
             return failure is not None and failure.retry_in is not None
         except StarlingError as problem:
             if problem.code == "session-expired":

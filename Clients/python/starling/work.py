@@ -232,7 +232,7 @@ class Work:
         except (StarlingError, TypeError, ValueError) as error:
             if not held.is_over:
                 # The function has done its work, and another attempt would give an invalid result again.
-                await self.fail(held, error, attempts and 1)
+                await self.fail(held, error, 1)
                 return None
             if not (isinstance(error, StarlingError) and error.is_final):
                 raise

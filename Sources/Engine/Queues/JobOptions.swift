@@ -38,8 +38,8 @@ public struct JobOptions: Equatable, Sendable {
     /// The most bytes of all names and values of a job's headers.
     package static let headerBytes = 8_192
 
-    /// - Throws: if an option is invalid.
-    package func validate() throws(Failure) {
+    /// - Throws: if an option is invalid for a job of this queue.
+    package func validate(for spaces: QueueSpaces) throws(Failure) {
         if let attempts, attempts < 1 { throw .job("'attempts' must be 1 or more, not \(attempts)") }
         for (name, time) in [("limit", limit), ("keep", keep)] {
             guard let time, !(time > .zero && time <= .milliseconds(Limits.leaseMilliseconds)) else { continue }
@@ -53,6 +53,10 @@ public struct JobOptions: Equatable, Sendable {
             throw .job("'headers' have at most \(Self.headerBytes) bytes, not \(size)")
         }
         for queue in then { try SpaceName.validate(QueueSpaces(queue).jobs) }
+        // Each queue files its result under the first job's id, so it cannot have two.
+        guard Set(then + [spaces.name]).count > then.count else {
+            throw .job("'then' must name each queue only once, and not the job's own: \(then)")
+        }
     }
 }
 

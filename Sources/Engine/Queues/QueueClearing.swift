@@ -1,3 +1,4 @@
+import Synchronization
 import TupleSpace
 
 extension QueueActions {
@@ -7,6 +8,7 @@ extension QueueActions {
     /// Deletes all waiting, delayed and failed jobs, and frees their unique keys. Running jobs, results and schedules stay.
     /// - Parameter progress: gets the number of jobs that have been deleted so far.
     /// - Returns: the number of deleted jobs.
+    /// - Throws: `notAllowed`, after all else is deleted, if another user has delayed a job. Only that user and admins can delete it.
     @discardableResult
     public func clear(progress: (Int) -> Void = { _ in }) async throws(Failure) -> Int {
         var count = 0
@@ -14,6 +16,7 @@ extension QueueActions {
             count += deleted
             progress(count)
         }
+        let refusal = Mutex<Failure?>(nil)
         // Delayed jobs come first, because they become waiting ones.
         var after: TupleID?
         repeat {
@@ -21,7 +24,13 @@ extension QueueActions {
             let delayed = page.tuples.filter { if case .job? = QueuedTuple($0.stored.tuple) { true } else { false } }
             note(
                 try await Self.count(delayed.compactMap(\.reservation)) { reservation throws(Failure) in
-                    try await reservations.complete(reservation).isPresent
+                    do throws(Failure) {
+                        return try await reservations.complete(reservation).isPresent
+                    } catch {
+                        guard error.code == .notAllowed else { throw error }
+                        refusal.withLock { $0 = error }
+                        return false
+                    }
                 })
             after = page.more ? page.tuples.last?.stored.id : nil
         } while after != nil
@@ -31,6 +40,7 @@ extension QueueActions {
         try await takeAll(Template([.literal(.string("options")), .any, .any, .any, .any]), from: spaces.control) { _ in
         }
         try await freeKeysOfMissingJobs()
+        if let failure = refusal.withLock({ $0 }) { throw failure }
         return count
     }
 

@@ -3,6 +3,7 @@
 import json
 import time
 
+from .player import PlayerError
 from .promise import FORGOTTEN, QueuePromise
 
 
@@ -42,6 +43,26 @@ class JobPromises(QueuePromise):
         worker = self.work()
         self.assertEqual(self.wait_until(id, "done"), ["done", 1, "", None, None, [True, False, False, True]])
         self.assertEqual(worker.begun, ["mail"])
+
+    def test_a_function_whose_result_cannot_be_stored_runs_once(self):
+        (id,) = self.add({"name": "large", "returns": 2**20})
+        (following,) = self.add({"name": "next"})
+        worker = self.work()
+        self.wait_until(following, "done")
+        self.assertEqual((self.state(id)[:2], worker.begun), (["failed", 1], ["large", "next"]))
+
+    def test_a_death_is_logged_also_without_a_limit_on_attempts(self):
+        self.add({"name": "long", "waits": 600})
+        first = self.work()
+        self.wait(lambda: first.begun)
+        first.kill()
+        second = self.work()
+        self.wait(lambda: "because its worker died" in second.log.read_text())
+
+    def test_a_chain_names_each_queue_once(self):
+        for chain in ([self.place], ["second", "third", "second"]):
+            with self.assertRaisesRegex(PlayerError, "each queue only once"):
+                self.add({"name": "first"}, then=chain)
 
     def test_a_dead_idle_worker_takes_no_job(self):
         (first,) = self.add({"name": "first"})

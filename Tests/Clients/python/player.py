@@ -113,6 +113,8 @@ class Player:
             raise ValueError(job["name"])
         if job.get("permanent"):
             raise starling.PermanentError(job["name"])
+        if "returns" in job:
+            return "x" * job["returns"]
         return None if job.get("nothing") else job["name"]
 
     async def do_asynchronously(self, text):
@@ -195,6 +197,8 @@ def main(kind):
             say({"id": id, "value": await getattr(player, do)(**members)})
         except starling.StarlingError as error:
             say({"id": id, "error": error.code, "message": error.message})
+        except ValueError as error:
+            say({"id": id, "error": "malformed", "message": str(error)})
 
     try:
         player = connect(kind, say)

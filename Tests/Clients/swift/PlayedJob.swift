@@ -35,6 +35,7 @@ struct PlayedJob {
         if case .bool(true)? = members["fails"] { throw Failed(description: name) }
         if case .bool(true)? = members["permanent"] { throw PermanentError(name) }
         if case .bool(true)? = members["nothing"] { return "" }
+        if case .int(let size)? = members["returns"] { return String(repeating: "x", count: Int(size)) }
         return name
     }
 }

@@ -333,6 +333,17 @@ struct QueueTests {
         #expect(state.status == .failed && state.attempts == 1)
     }
 
+    @Test("clears all else if another user has delayed a job")
+    func clearsOwnJobs() async throws {
+        let (ann, bob) = (store.acting(as: .user("ann")).queue("jobs"), store.acting(as: .user("bob")).queue("jobs"))
+        _ = try await ann.add("later", delay: .seconds(3_600))
+        _ = try await bob.add("now")
+        let failure = await #expect(throws: Failure.self) { try await bob.actions.clear() }
+        #expect(failure?.code == .notAllowed)
+        let left = try await bob.actions.overview()
+        #expect(left.waiting == 0 && left.later == 1)
+    }
+
     @Test("leaves a schedule that it does not understand to other workers")
     func unknownZone() async throws {
         try await jobs.schedule("report", "0 7 * * *", "weather")

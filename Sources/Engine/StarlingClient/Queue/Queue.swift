@@ -42,7 +42,7 @@ public struct Queue: Sendable {
         let options = JobOptions(
             priority: priority, attempts: attempts, limit: limit, keep: keep, unique: unique, then: then,
             backoff: backoff, headers: headers)
-        try options.validate()
+        try options.validate(for: spaces)
         let write = step(writing: job, options, delay, time)
         var alternatives = [Transaction.Alternative(.always, [write])]
         if let unique {
@@ -78,7 +78,7 @@ public struct Queue: Sendable {
         let options = JobOptions(
             priority: priority, attempts: attempts, limit: limit, keep: keep, then: then, backoff: backoff,
             headers: headers)
-        try options.validate()
+        try options.validate(for: spaces)
         let extra = Value.map(options.map).encodedByteCount
         return try await store.writeAll(jobs.map { (step(writing: $0, options, delay, time), $0.utf8.count + extra) })
     }
@@ -158,7 +158,7 @@ public struct Queue: Sendable {
         let options = JobOptions(
             priority: priority, attempts: attempts, limit: limit, keep: keep, unique: unique, then: then,
             backoff: backoff, headers: headers)
-        try options.validate()
+        try options.validate(for: spaces)
         try await QueueSchedules(spaces, of: store)
             .set(QueueSchedule(name: name, cron: cron, zone: zone, text: job, options: options))
     }

@@ -65,7 +65,7 @@ public final class QueueWorker: Sendable {
     @discardableResult
     public func run() async throws -> Int {
         try JobOptions(attempts: rules.attempts, limit: rules.limit, keep: rules.keep, backoff: rules.backoff)
-            .validate()
+            .validate(for: queue.spaces)
         let number = TerminationSignal.add { self.stop() }
         defer { TerminationSignal.remove(number) }
         await withTaskGroup(of: Void.self) { group in
@@ -219,6 +219,8 @@ public final class QueueWorker: Sendable {
             let failure = try await job.count(WorkerDied(), attempts: attempts, backoff: [.zero])
             await report(failure)
             if failure.retryIn == nil { return }
+        } else if job.hasLostItsWorker {
+            rules.logger.warning("job \(job.id) of queue '\(queue.name)' runs again, because its worker died")
         }
         let (function, work) = (function, job.view)
         let running = Task { try await function(work) }
@@ -249,13 +251,15 @@ public final class QueueWorker: Sendable {
         do throws(Failure) {
             switch try await job.store(result, keep: rules.keep) {
             case .done: state.withLock { $0.done += 1 }
-            case .tooLate: rules.logger.warning("job \(job.id) of queue '\(queue.name)' has passed to another worker")
+            case .tooLate:
+                rules.logger.warning(
+                    "job \(job.id) of queue '\(queue.name)' has a result already, or has passed to another worker")
             case .refused(let error):
                 await report(job.failure(error, attempt: try await job.view.attempt(), retryIn: nil))
             }
         } catch {
             // The function has done its work, and another attempt would give an invalid result again.
-            try await fail(job, error, attempts: error.code.isFinal ? attempts.map { _ in 1 } : attempts)
+            try await fail(job, error, attempts: error.code.isFinal ? 1 : attempts)
         }
     }
 

@@ -5,9 +5,9 @@ import unittest
 from datetime import UTC, datetime
 from unittest import mock
 
-from starling import NoMatch, attempts, steps
+from starling import NoMatch, PermanentError, attempts, steps
 from starling.errors import StarlingError
-from starling.operations import Cancel, OpenSession, Transaction
+from starling.operations import Cancel, Complete, OpenSession, Transaction
 
 from .memory import FIRST, Memory, connect
 
@@ -67,6 +67,22 @@ class QueueTests(unittest.IsolatedAsyncioTestCase):
             await self.queue.add("job", dealy=5)
         with self.assertRaisesRegex(ValueError, "not both"):
             await self.queue.add("job", delay=5, at=5)
+
+    async def test_clear_deletes_all_else_if_another_user_has_delayed_a_job(self):
+        def refuse(operation):
+            if isinstance(operation, Complete):
+                raise StarlingError("not-allowed", "the reservation is another user's")
+
+        await self.queue.add("later", delay=3600)
+        await self.queue.add("now")
+        self.memory.before = refuse
+        with self.assertRaisesRegex(StarlingError, "another user's"):
+            await self.queue.clear()
+        self.assertEqual(tuple(await self.queue.counts()), (0, 1, 0, 0, False))
+
+    async def test_fail_ends_the_retries_after_a_permanent_error(self):
+        await self.queue.add("job", attempts=5)
+        self.assertFalse(await self.queue.fail(await self.queue.take(0), PermanentError("no such user"), 5))
 
     async def test_many_jobs_are_added_by_few_requests(self):
         asked = []
