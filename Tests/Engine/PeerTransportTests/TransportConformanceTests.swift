@@ -168,8 +168,16 @@ struct TransportConformanceTests {
             (0..<100).allSatisfy { _ in a.transport.send(big, to: b.id, over: .bulk) == .refused(.queueFull) }
         }
         try world.settle([a], passes: 120)
-        // The kernel may have taken a little more meanwhile.
-        #expect((0..<10).contains { _ in a.transport.send(big, to: b.id, over: .bulk) == .refused(.queueFull) })
+        // The kernel's buffers and the receiver may have taken megabytes meanwhile, but their room ends, too.
+        var accepted = 0
+        for _ in 0..<100 {
+            accepted += (0..<10).count { _ in a.transport.send(big, to: b.id, over: .bulk) == .sent }
+            try world.settle([a], passes: 1)
+        }
+        #expect(accepted * big.count < 50_000_000, "of 200 MB")
+        try world.await("a queue that is full again", [a]) {
+            a.transport.send(big, to: b.id, over: .bulk) == .refused(.queueFull)
+        }
         // The other lane does not wait behind it.
         #expect(a.transport.send([2], to: b.id) == .sent)
         try world.deliver([3], from: a, to: b)
