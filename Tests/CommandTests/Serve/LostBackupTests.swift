@@ -25,7 +25,7 @@ import Testing
             let metrics = Ports.ask("/metrics", port: try cluster.httpPort(name))
             let value = metrics.firstMatch(of: #/\nstarling_last_backup_timestamp_seconds (\S+)/#)?.1
             if value.flatMap({ Double($0) }).map({ $0 > 0 }) == isSet { return }
-            try #require(Date() < deadline, "the metric is \(value ?? "missing")")
+            try #require(Date() < deadline, "the metric is \(value ?? "missing"): \(cluster.log(name))")
             try await Task.sleep(for: .milliseconds(50))
         }
     }
@@ -33,7 +33,10 @@ import Testing
     /// Makes a first backup that is due at once. Only the first server by name need not wait for its turn.
     private func startWithBackup(_ cluster: TestCluster, folders: [String: String]) async throws {
         func options(_ name: String) -> [String] { ["--password-rounds", "10", "--backups", folders[name] ?? ""] }
-        for name in cluster.names { try cluster.start(name, options(name)) }
+        // On a slow machine, `a` would begin its backup before the restart, and leave its claim behind for ten minutes.
+        for name in cluster.names {
+            try cluster.start(name, name == "a" ? ["--password-rounds", "10"] : options(name))
+        }
         for name in cluster.names { try await cluster.waitUntilReady(name) }
         try await makeAccount(cluster)
         // A server first looks some seconds after its start, and then only after a minute.
