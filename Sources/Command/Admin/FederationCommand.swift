@@ -1,3 +1,4 @@
+import ClusterStatus
 import ArgumentParser
 import Federation
 import HTTPServer
@@ -46,20 +47,35 @@ struct FederationOnCommand: AsyncParsableCommand {
         discussion: """
               starling admin federation on
               starling admin federation on --only-allowed on       federate only with instances that you allow
+              starling admin federation on --account-domain example.com
             """)
 
     @Option(
         help: ArgumentHelp(
             "The public address to use, if the servers have had different ones.", valueName: "url"))
     var address: String?
+    @Option(
+        help: ArgumentHelp(
+            "The domain in handles such as @ada@example.com, if the site has another one. It can be chosen only the first time.",
+            valueName: "domain"))
+    var accountDomain: String?
     @Option(help: ArgumentHelp(FederationText.onlyAllowed, valueName: "choice")) var onlyAllowed: OnOrOff?
     @OptionGroup var connection: ConnectionOptions
     @Flag(help: "Print JSON.") var json = false
 
     func run() async throws {
+        if accountDomain != nil {
+            // A server of an earlier release would drop the domain from the setting.
+            let status = try await connection.withClient(as: .operator) { try await $0.clusterStatus() }
+            if let member = status.members.first(where: { $0.version?.hasPrefix("0.1.") ?? true }) {
+                throw ValidationError(
+                    "--account-domain needs release 0.2 or later on all servers. Start or upgrade \(member.name) first")
+            }
+        }
         let overview = try await OperatorStore.federation(connection) { federationAdmin in
             try await federationAdmin.turnOn(
-                byOperator: operatorName, at: address, isOnlyForAllowed: onlyAllowed.map { $0 == .on })
+                byOperator: operatorName, at: address, isOnlyForAllowed: onlyAllowed.map { $0 == .on },
+                accountDomain: accountDomain)
         }
         FederationText.show(overview, json: json)
     }
@@ -193,6 +209,12 @@ enum FederationText {
         }
         Terminal.line("federation: \(overview.isPaused ? "paused" : overview.setting?.state.rawValue ?? "off")")
         if !overview.address.isEmpty { Terminal.line("address: \(overview.address)") }
+        if let domain = overview.setting?.accountDomain {
+            Terminal.line("account domain: \(domain)")
+            Terminal.line(
+                "  https://\(domain)/.well-known/webfinger must redirect to \(overview.address)/.well-known/webfinger, with its query"
+            )
+        }
         for problem in problems { Terminal.line("problem: \(problem)") }
         guard overview.setting != nil else { return }
         for choice in choices(overview.setting) where choice.isOn { Terminal.line("\(choice.name): on") }

@@ -165,6 +165,7 @@ struct ServerProcess {
         let gateway: GatewayServer
         var configuration = plan.gateway
         configuration.microblog.blobs = server.blobs
+        configuration.microblog.featureLevel = { server.status.featureLevel }
         configuration.microblog.restored = server.origin.map {
             RestoredData(cluster: "\($0.cluster)", time: $0.time, later: $0.later)
         }

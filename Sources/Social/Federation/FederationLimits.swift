@@ -8,13 +8,16 @@ package enum FederationLimits {
 
     /// How long the delivery of an activity is retried.
     package static let outboxMilliseconds = 7 * day
-    /// The activities of one person that are sent within an hour. Programs may write any number of such tuples.
+    /// The outbox entries that a user's own programs may write within an hour. Actions through pages and apps do not
+    /// count: see `OutboxEntry.seal`.
     package static let entriesPerHour = 500
-    /// The follows of one person that are sent within an hour. People who come from another instance bring a list.
+    /// The same for follows.
     package static let followsPerHour = 5_000
     /// The time before other instances learn of a deletion. Mastodon never accepts a deleted post again, and people
     /// undo deletions.
     package static let deletionMilliseconds = minute
+    /// The author of a direct message is told if it has not been delivered within this time.
+    package static let undeliveredMilliseconds = hour
     /// The lease of the server that sends for the whole cluster.
     package static let senderMilliseconds: UInt64 = 10_000
     /// The first pause before an instance is tried again. Each further pause is three times as long, up to the longest.
@@ -67,16 +70,21 @@ package enum FederationLimits {
 
     // MARK: - Storing
 
-    /// The lease of a remote actor who neither follows a local user nor is followed by one.
+    /// How long a remote actor is kept whom no post, follow, like, block or rule names.
     package static let personMilliseconds = 30 * day
     package static let people = 50_000
     package static let personBytes = 4 << 10
-    /// The lease of a remote post. A local reply, like, boost or bookmark extends it.
+    /// How long a suspension or an instance block can be lifted without loss.
+    package static let suspensionMilliseconds = 30 * day
+    /// How long a remote post is kept that was neither written to nor chosen by a local user.
     package static let postMilliseconds = 14 * day
-    package static let markedPostMilliseconds = 366 * day
+    /// How long a remote post that a moderator deleted cannot be fetched again.
+    package static let moderatedPostMilliseconds = 366 * day
+    /// How long an activity can be undone by its id alone.
+    package static let undoMilliseconds = 90 * day
     package static let posts = 200_000
     package static let postBytes = 4 << 10
-    /// The memory of all remote posts, unless a small server allows less.
+    /// The memory of the remote posts that expire, unless a small server allows less.
     package static let postMemory = 250_000_000
     package static let markMilliseconds = 7 * day
     package static let marks = 200_000

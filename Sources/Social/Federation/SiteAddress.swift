@@ -4,16 +4,22 @@ package struct SiteAddress: Hashable, Sendable, CustomStringConvertible {
     /// The address without a slash at its end, such as `https://blog.example`.
     package let description: String
 
+    /// The domain in the handles of local users. Unless the admin chose another one, it is the `host`.
+    package let accountDomain: String
+
     /// - Returns: nil unless the address begins with `https://`.
-    package init?(_ text: String) {
+    package init?(_ text: String, accountDomain: String? = nil) {
         let scheme = "https://"
         let rest = text.dropFirst(scheme.utf8.count)
         guard text.hasPrefix(scheme), !rest.isEmpty, !rest.contains("/") else { return nil }
-        description = text
+        (description, self.accountDomain) = (text, accountDomain ?? String(rest))
     }
 
-    /// The host in the full names of local users, such as `blog.example`.
+    /// The host in the ids of local users and posts, such as `blog.example`.
     package var host: String { String(description.dropFirst(8)) }
+
+    /// Whether a handle with this domain names a local user.
+    package func owns(_ domain: some StringProtocol) -> Bool { [host, accountDomain].contains(domain.lowercased()) }
 
     // MARK: - Ids
 

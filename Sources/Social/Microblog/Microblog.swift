@@ -45,6 +45,8 @@ package final class Microblog: Sendable {
         package var backups: (any SiteBackups)?
         /// The data of another cluster, if this server began with it.
         package var restored: RestoredData?
+        /// The feature level that all servers of the cluster support.
+        package var featureLevel: @Sendable () -> UInt32 = { FeatureLevels.highest }
         /// How long an image stays that nothing shows. Shorter only for tests.
         package var looseImageMilliseconds: UInt64 = 3_600_000
         /// How long somebody can undo the deletion of a post. Shorter only for tests.
@@ -79,8 +81,10 @@ package final class Microblog: Sendable {
         let sessions = SessionService(
             database: database, passwords: PasswordHasher(cost: .init(rounds: settings.passwordRounds)))
         let timelines = TimelineService(database: database, words: SearchIndex(directory: settings.directory, log: log))
+        let federation = FederationService(database: database, place: settings.place)
         let posts = PostService(
-            database: database, pictures: pictures, timelines: timelines, undoMilliseconds: settings.undoMilliseconds)
+            database: database, pictures: pictures, timelines: timelines, federation: federation,
+            undoMilliseconds: settings.undoMilliseconds)
         let accounts = AccountService(
             database: database, pictures: pictures, sessions: sessions, timelines: timelines)
         let moderation = ModerationService(
@@ -89,13 +93,14 @@ package final class Microblog: Sendable {
         (self.posts, self.accounts, self.moderation) = (posts, accounts, moderation)
         relationships = RelationshipService(database: database, timelines: timelines)
         notifications = NotificationService(database: database, timelines: timelines, moderation: moderation)
-        federation = FederationService(database: database, place: settings.place)
+        self.federation = federation
         inbox = InboxService(database: database, federation: federation, moderation: moderation)
         outbox = OutboxService(database: database, federation: federation, timelines: timelines)
         federationAdmin = FederationAdmin(
             database: database, accounts: accounts, federation: federation, outbox: outbox)
         federationMaintenance = FederationMaintenance(
-            database: database, federation: federation, federationAdmin: federationAdmin)
+            database: database, federation: federation, federationAdmin: federationAdmin,
+            featureLevel: settings.featureLevel)
         previews = PreviewService(database: database, pictures: pictures, turns: importTurns)
         site = SiteService(database: database, accounts: accounts, data: settings.directory)
         backups = BackupService(database: database, site: site, store: settings.backups)

@@ -18,6 +18,9 @@ package final class FederationHTTP: Sendable {
         /// The time between two writes of the refusal counts.
         package var refusals = Duration.seconds(60)
 
+        /// The pauses before an unreachable third instance is asked again for the post that an activity names.
+        package var thirdInstance: [Duration] = [.seconds(15), .seconds(60), .seconds(600), .seconds(3_600)]
+
         package init() {}
     }
 
@@ -32,6 +35,8 @@ package final class FederationHTTP: Sendable {
     let client: FederationClient
     let received: ReceivedActivities
     let checked = CheckedActivities()
+    /// The accepted activities that wait for a third instance.
+    let deferred = CheckedActivities()
     let refusals: Refusals
     let finder: RemoteResolver
     let signers: KnownSigners

@@ -126,7 +126,8 @@ package struct GatewayServer: Sendable {
         }
         let originResolver = OriginResolver(
             publicAddress: configuration.publicAddress, proxies: configuration.trustedProxies,
-            hasCertificate: certificate != nil, knownAddresses: knownAddresses)
+            hasCertificate: certificate != nil, knownAddresses: knownAddresses,
+            accountDomain: { [microblog] in microblog.federation.setting?.accountDomain })
         let accounts = AccountPresence(microblog)
         let sessions = WebSessions(microblog: microblog, cluster: cluster, isDemo: configuration.isDemo)
         let passwords = PasswordGuard(microblog: microblog, limits: limits)
@@ -264,6 +265,7 @@ package struct GatewayServer: Sendable {
         // The other servers must learn of notifications and activities that were sent just now, or they would send them again.
         pushing.cancel()
         await pushing.value
+        await microblog.restoring.saveBeforeStop()
     }
 
     private func listen(_ onReady: @escaping @Sendable (_ port: Int) async -> Void) async throws {

@@ -53,10 +53,10 @@ struct TupleTests {
     @Test("a picture's address has a valid signature")
     func pictures() {
         let (url, secret) = ("https://b.example/ä.png?x=1", [UInt8](repeating: 7, count: 32))
-        let parts = ProxiedPicture.path(of: url, secret: secret).split(separator: "/").map(String.init)
+        let parts = ProxiedPicture(url, of: 7).path(secret: secret).split(separator: "/").map(String.init)
         #expect(parts.count == 3 && parts[0] == "proxy")
-        #expect(ProxiedPicture.url(parts[1], signature: parts[2], secret: secret) == url)
-        #expect(ProxiedPicture.url(parts[1], signature: "x" + parts[2].dropFirst(), secret: secret) != url)
+        #expect(ProxiedPicture(parts[1], signature: parts[2], secret: secret) == ProxiedPicture(url, of: 7))
+        #expect(ProxiedPicture(parts[1], signature: "x" + parts[2].dropFirst(), secret: secret) == nil)
     }
 
     @Test("ids of local users and posts are recognized")

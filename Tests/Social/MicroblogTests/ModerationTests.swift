@@ -83,7 +83,8 @@ struct ModerationTests {
                 #expect(try await seen(by: reader) == [false, false, false, false, false])
             }
             #expect(try await seen(by: "alice") == [false, false, true, true, false])
-            #expect(try await blog.timelines.statuses(.everything, StatusPage(), for: nil).statuses.map(\.id) == [post])
+            #expect(try await blog.timelines.statuses(.everything, StatusPage(), for: nil).statuses.isEmpty)
+            #expect(try await blog.timelines.statuses([post], for: "carol").isEmpty)
             try await blog.moderation.clearProfile(of: "bob", [.texts], by: alice)
             _ = try await blog.accounts.setStanding(.active, of: "bob", by: alice)
             #expect(try await seen(by: nil) == [false, true, true, true, true])

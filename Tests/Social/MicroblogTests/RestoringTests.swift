@@ -1,3 +1,5 @@
+import Federation
+
 @testable import Microblog
 import Synchronization
 import Testing
@@ -43,6 +45,24 @@ struct RestoringTests {
             #expect(LatestState(Array(bytes.dropLast()), [1, 2, 3]) == nil)
             bytes[bytes.count / 2] ^= 1
             #expect(LatestState(bytes, [1, 2, 3]) == nil)
+        }
+    }
+
+    @Test("Blocks, mutes and rules from after the backup hold")
+    func laterBlocks() async throws {
+        try await FederatedMicroblog.use { site in
+            await site.receive(.follow("bob"))
+            try await restore(site.test) { later in
+                later.blocks = [Fact.block(by: "bob", "bea@b.example").fields, Fact.mute(by: "bob", "alice").fields]
+                later.rules = [HostRule(.block, "c.example")]
+            } _: { blog in
+                let relationship = blog.relationships.relationship(of: "bob", to: "bea@b.example")
+                #expect(
+                    relationship.isBlocking && !relationship.isFollowedBy
+                        && blog.federation.isBlocked(host: "c.example"))
+                let state = try await blog.restoring.latestState()
+                #expect(state.blocks.count == 2 && state.rules.count == 1)
+            }
         }
     }
 

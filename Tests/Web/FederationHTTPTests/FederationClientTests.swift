@@ -56,7 +56,7 @@ struct FederationClientTests {
             Receiver.Reply(200, headers: [("Content-Type", "application/activity+json")], body: Array("[]".utf8)),
             Receiver.Reply(302, headers: [("Location", "https://127.0.0.1/")]),
             Receiver.Reply(302, headers: [("Location", "http://b.example/1")]),
-            Receiver.Reply(404), Receiver.Reply(403),
+            Receiver.Reply(403),
         ])
     func refused(reply: Receiver.Reply) async throws {
         let (result, peer) = try await fetch { _, _ in reply }

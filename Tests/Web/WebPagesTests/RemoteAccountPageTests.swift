@@ -81,7 +81,13 @@ struct RemoteAccountPageTests {
     func unknownPeople() async throws {
         let peer = try await TestPeer.start { request, _ in request.target.contains("nobody") ? .init(404) : nil }
         try await FederatedSite.use(peer) { site in
-            let id = try await site.post("@bea@b.example @nobody@b.example hi", #","visibility":"direct""#)
+            let refusal = try await site.app.ask(
+                "POST", "/api/v1/statuses", #"{"status":"@nobody@b.example hi","visibility":"direct"}"#)
+            #expect(refusal.status == 422 && refusal.body.contains("nobody@b.example"))
+            let id = try await site.post("@bea@b.example @nobody@b.example hi", #","visibility":"private""#)
+            #expect(
+                try await site.ada.wait(for: "has not reached", at: "/notifications").contains(
+                    "has not reached @nobody@b.example"))
             let page = try await site.ada.wait(for: "nobody was found there", at: "/@ada/\(id)")
             #expect(page.contains("Not sent to @nobody@b.example: nobody was found there."), "\(page)")
         }
@@ -185,7 +191,10 @@ struct RemoteAccountPageTests {
             let asked = try await ada.send("/account/moving/away", [("to", "@new@b.example"), token]).body
             #expect(asked.contains("name=\"confirmed\" value=\"yes\"") && asked.contains("do not come back"))
             let refused = [("to", "@new@b.example"), ("confirmed", "yes"), token]
-            #expect(try await ada.send("/account/moving/away", refused).body.contains("id=\"problems\""))
+            #expect(try await ada.send("/account/moving/away", refused).body.contains("password is wrong"))
+            #expect(
+                try await ada.send("/account/moving/away", refused + [("password", TestBrowser.password)]).body
+                    .contains("does not name this account"))
         }
     }
 

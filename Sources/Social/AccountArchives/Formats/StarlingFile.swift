@@ -46,10 +46,11 @@ enum StarlingFile {
             "fields": .array(
                 export.profile.fields.map { ["name": .string($0.name), "value": .string($0.value)] }),
         ]
-        let pictures = [("avatar", export.avatar), ("header", export.header)].compactMap { name, path in
-            path.map { JSON.Member(name, .string($0)) }
+        let optional = [("site", export.site), ("avatar", export.avatar), ("header", export.header)].compactMap {
+            name, text in
+            text.map { JSON.Member(name, .string($0)) }
         }
-        return file.adding(export.personal.json).adding(.object(pictures))
+        return file.adding(export.personal.json).adding(.object(optional))
     }
 
     private static func reference(_ post: AccountExport.Reference) -> JSON {
@@ -119,6 +120,7 @@ enum StarlingFile {
         switch member.name {
         case "display_name": export.profile.displayName = member.value.string ?? ""
         case "note": export.profile.note = member.value.string ?? ""
+        case "site": export.site = member.value.string
         case "avatar": export.avatar = member.value.string
         case "header": export.header = member.value.string
         case "preferences": export.personal.read(preferences: member.value)

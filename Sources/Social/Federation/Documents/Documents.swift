@@ -23,7 +23,7 @@ package enum Documents {
                 "alsoKnownAs": ["@id": "as:alsoKnownAs", "@type": "@id"],
                 "movedTo": ["@id": "as:movedTo", "@type": "@id"], "toot": "http://joinmastodon.org/ns#",
                 "discoverable": "toot:discoverable", "indexable": "toot:indexable", "schema": "http://schema.org#",
-                "PropertyValue": "schema:PropertyValue", "value": "schema:value",
+                "PropertyValue": "schema:PropertyValue", "value": "schema:value", "suspended": "toot:suspended",
             ],
         ])
 

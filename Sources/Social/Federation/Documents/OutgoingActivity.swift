@@ -114,7 +114,7 @@ package struct OutgoingActivity: Sendable {
     private func answer(_ type: String, _ id: String, at site: SiteAddress) -> JSON {
         let follower = target(at: site)
         let follow = JSON.members([
-            "id": entry.uri.map { .string($0) }, "type": "Follow", "actor": follower,
+            "id": entry.uri.flatMap(JSON.written), "type": "Follow", "actor": follower,
             "object": .string(site.person(entry.person)),
         ])
         return activity(type, id, at: site).adding(["to": [follower], "object": follow])

@@ -16,6 +16,7 @@ package struct OutgoingPerson: Sendable {
     /// When the account was made, in milliseconds since 1970.
     package var published: UInt64 = 0
     package var isBot = false
+    package var isSuspended = false
     package var isDiscoverable = false
     package var isIndexable = false
     package var approvesFollowers = false
@@ -56,6 +57,7 @@ package struct OutgoingPerson: Sendable {
             "manuallyApprovesFollowers": .bool(approvesFollowers), "discoverable": .bool(isDiscoverable),
             "indexable": .bool(isIndexable), "attachment": .array(rows), "icon": avatar?.json, "image": header?.json,
             "alsoKnownAs": aliases.isEmpty ? .none : .list(aliases), "movedTo": successor.map { .string($0) },
+            "suspended": isSuspended ? .bool(true) : .none,
             "publicKey": key,
         ])
     }

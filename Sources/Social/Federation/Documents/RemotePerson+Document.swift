@@ -18,12 +18,12 @@ extension RemotePerson {
     ///   `FederationLimits.personBytes`.
     init?(_ document: JSON, name: String, keyID: String? = nil, fetched: UInt64) {
         guard let id = document["id"]?.string, RemoteURL.isValid(id), !Self.types.isDisjoint(with: document.types),
-            // An inbox on another host would let the actor direct our deliveries at a victim.
-            let inbox = document["inbox"]?.id, RemoteURL.areOfOneHost(id, inbox)
+            // Hosting services, such as WordPress.com, have the inboxes of all their sites on one host.
+            let inbox = document["inbox"]?.id, RemoteURL.isValid(inbox)
         else { return nil }
         self.init(id: id, name: name, inbox: inbox)
         sharedInbox = (document["endpoints"]?["sharedInbox"] ?? document["sharedInbox"])?.id
-            .flatMap { RemoteURL.areOfOneHost(id, $0) ? $0 : nil }
+            .flatMap { RemoteURL.areOfOneHost(id, $0) || RemoteURL.areOfOneHost(inbox, $0) ? $0 : nil }
         let keys = (document["publicKey"]?.values ?? []).filter { $0["owner"]?.id ?? id == id }
         if let key = keys.first(where: { $0.id == keyID }) ?? keys.first, let pem = key["publicKeyPem"]?.string {
             // An actor who claimed the id of another instance's key would be taken for the signer of that instance's
@@ -45,6 +45,7 @@ extension RemotePerson {
         header = Self.link(document["image"], type: "image/")
         isBot = ["Service", "Application"].contains { document.types.contains($0) }
         isGroup = document.types.contains("Group")
+        isSuspended = document["suspended"]?.isTrue ?? false
         created = document["published"]?.string.flatMap(WrittenTime.milliseconds)
         isIndexable = document["indexable"]?.isTrue ?? false
         approvesFollowers = document["manuallyApprovesFollowers"]?.isTrue ?? false

@@ -30,7 +30,7 @@ struct Interpreter<Known: KnownState> {
         case "Delete": return effect(ofDeletion: activity, by: person, isForwarded)
         case _ where isForwarded: return .nothing
         case "Undo": return effect(ofUndo: activity, by: person)
-        case "Announce": return effect(ofBoost: activity, by: person)
+        case "Announce": return activity.announced == nil ? effect(ofBoost: activity, by: person) : .nothing
         case "Accept": return follower(in: activity, by: person).map { .apply(.accept($0)) } ?? .nothing
         case "Reject": return follower(in: activity, by: person).map { .apply(.reject($0)) } ?? .nothing
         case "Move": return effect(ofMove: activity, by: person)
@@ -57,10 +57,12 @@ struct Interpreter<Known: KnownState> {
     }
 
     private func effect(ofUndo activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
-        // Some instances send only the id of the undone activity. That is not enough to find it.
-        guard activity.object.string == nil, let undone = IncomingActivity(activity.object, within: activity.actor),
-            undone.actor == activity.actor
-        else { return .nothing }
+        guard let undone = IncomingActivity(activity.object, within: activity.actor) else {
+            // Pleroma and Akkoma send only the id of the undone activity.
+            let isOwn = person != nil && RemoteURL.areOfOneHost(activity.objectID, activity.actor)
+            return isOwn ? .apply(.undoByID(activity.objectID)) : .nothing
+        }
+        guard undone.actor == activity.actor else { return .nothing }
         switch undone.type {
         case "Accept": return follower(in: undone, by: person).map { .apply(.reject($0)) } ?? .nothing
         case "Announce":
@@ -138,8 +140,8 @@ struct Interpreter<Known: KnownState> {
     }
 
     private func effect(ofMove activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
-        // An actor can announce only their own move, and it matters only if a follow links them to a local user.
-        guard let person, activity.objectID == activity.actor, known.isLinked(person.name),
+        // An actor can announce only their own move. Local users may follow, mute or block any stored actor.
+        guard person != nil, activity.objectID == activity.actor,
             let target = activity.target, target != activity.actor
         else { return .nothing }
         if let name = localUser(target) {
@@ -153,7 +155,7 @@ struct Interpreter<Known: KnownState> {
     private func effect(ofReport activity: IncomingActivity) -> ActivityEffect {
         guard !known.refusesReports(from: RemotePerson.host(of: activity.actor)) else { return .nothing }
         let objects = activity.objects.prefix(FederationLimits.reportedPosts + 1)
-        let posts = objects.compactMap { known.post(uri: $0) }.filter { !$0.isRemote }
+        let posts = objects.compactMap { known.post(uri: $0) }.filter { !$0.isRemote || $0.isInLocalThread }
         var people: [String] = []
         // Some instances name only the posts.
         for name in objects.compactMap(localUser) + posts.map(\.author) where !people.contains(name) {

@@ -83,7 +83,7 @@ package struct ActorResolver: Sendable {
         guard let question else { return .nobody }
         switch result {
         case .silence: return .silence
-        case .missing, .page: return .nobody
+        case .missing, .notFound, .page: return .nobody
         case .gone:
             if case .document = question { isGone = true }
             return .nobody
@@ -132,7 +132,7 @@ package struct ActorResolver: Sendable {
             let person = RemotePerson(document, name: "", keyID: keyID, fetched: now)
         else { return .nobody }
         (preferredName, candidate) = (user, person)
-        if let known, known.id == person.id, let name = FullName(known.name),
+        if let known, known.id == person.id, let name = FullName(known.handle),
             name.user.lowercased() == user.lowercased()
         {
             return finish(name)

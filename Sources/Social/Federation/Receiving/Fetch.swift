@@ -22,7 +22,9 @@ package enum FetchResult: Sendable {
     case gone
     /// The URL is that of a page in HTML, which names its document: see `Documents.address(inPage:at:)`.
     case page(document: String)
-    /// There is no such document, or this instance may not have it.
+    /// The instance says that there is no such document (404).
+    case notFound
+    /// The response is no usable document, or this instance may not have it.
     case missing
     /// The instance is unreachable. A later attempt may succeed.
     case silence

@@ -38,7 +38,7 @@ package struct InboxRequest: Sendable {
     private let site: SiteAddress
     private let date: UInt64?
     private let now: UInt64
-    private var signature: RequestSignature?
+    private var signature: (any HTTPSignature)?
     private var activity: IncomingActivity?
     private var isForwarded = false
     /// Whether `begin` was called for the second time.
@@ -66,18 +66,25 @@ package struct InboxRequest: Sendable {
 
     package mutating func begin(_ known: some KnownState) -> Step {
         (isCurrent, isUncertain) = (isUncertain, false)
-        guard let signature = request.header("Signature").flatMap({ RequestSignature($0) }),
+        guard let signature = request.signature,
             signature.problem(with: request, date: date, now: now / 1_000) == nil
         else { return .answer(401) }
-        guard let activity = Documents.parse(request.body).flatMap({ IncomingActivity($0) }) else {
+        guard var activity = Documents.parse(request.body).flatMap({ IncomingActivity($0) }) else {
             return .answer(400)
         }
         let hosts = [signature.keyID, activity.actor].map { RemotePerson.host(of: $0) }
         guard RemoteURL.isValid(signature.keyID) else { return .answer(401) }
-        // No other instance can speak for local users.
-        guard !hosts.contains(where: { $0 == site.host || known.isBlocked(host: $0) }) else { return .answer(403) }
         (self.signature, self.activity) = (signature, activity)
         let owner = known.person(keyID: signature.keyID)
+        if let owner, known.refuses(owner) { return begin(activity, byBlocked: owner, known) }
+        // No other instance can speak for local users.
+        guard !hosts.contains(where: { site.owns($0) || known.isBlocked(host: $0) }) else { return .answer(403) }
+        if owner != nil, let inner = activity.announced, ["Update", "Delete"].contains(inner.type),
+            known.allows(inner.actor)
+        {
+            // A group forwards the edits and deletions of its members in this way.
+            (activity, self.activity) = (inner, inner)
+        }
         isForwarded = owner.map { $0.id != activity.actor } ?? (hosts[0] != hosts[1])
         let signer = owner ?? (isForwarded ? nil : known.person(id: activity.actor))
         if let signer, known.refuses(signer) { return .answer(403) }
@@ -99,6 +106,33 @@ package struct InboxRequest: Sendable {
         // The person may have a new key.
         guard signer.fetched + FederationLimits.keyMilliseconds <= now else { return .answer(401) }
         return search(ActorResolver(refreshing: signer, now: now), known) { .signer($0) }
+    }
+
+    /// A blocked actor can still delete its data. Otherwise, deleted posts would return when the block is lifted. And a
+    /// suspension follows an actor who moves.
+    private mutating func begin(_ activity: IncomingActivity, byBlocked actor: RemotePerson, _ known: some KnownState)
+        -> Step
+    {
+        guard activity.actor == actor.id, signature?.isValid(for: request, by: actor.key, host: site.host) == true
+        else { return .answer(403) }
+        let effect = Interpreter(site: site, known: known).effect(of: activity, by: actor, isForwarded: false)
+        if case .successor(let id) = effect, !known.isBlocked(host: actor.host) {
+            return search(ActorResolver(id: id, now: now), known) { .successor($0, of: actor) }
+        }
+        guard activity.type == "Delete",
+            activity.objectID == actor.id || known.post(uri: activity.objectID) != nil,
+            case .apply(let kind) = effect
+        else { return .answer(403) }
+        return apply(kind, by: actor)
+    }
+
+    /// Whether the signature is verified, and the pending fetch is for a post or its author on another instance than
+    /// the sender's. Then the sender must not be made to wait or retry.
+    package func isOfThirdInstance(_ fetch: Fetch) -> Bool {
+        switch stage {
+        case .object, .author: RemotePerson.host(of: fetch.url) != signer?.host
+        case .signer, .profile, .successor, .done: false
+        }
     }
 
     private mutating func search(
@@ -156,7 +190,7 @@ package struct InboxRequest: Sendable {
         case .fetch(let wanted): return fetch(wanted, known)
         case .found(let person):
             if known.person(id: person.id) != nil { refreshed = person }
-            let next = verified(person, known)
+            let next = verified(known.identify(person), known)
             // Applying the activity stores the actor, too.
             if case .apply = next { refreshed = nil }
             return next
@@ -197,15 +231,20 @@ package struct InboxRequest: Sendable {
     }
 
     private mutating func apply(_ kind: VerifiedActivity.Kind, by person: RemotePerson) -> Step {
-        finish(.apply(VerifiedActivity(kind, by: person, id: activity?.id ?? "", digest: SHA256.hash(request.body))))
+        let id = activity?.id ?? ""
+        // Without an id, two activities can have the same body. Their signatures differ, because they cover the time.
+        let digest = SHA256.hash(id.isEmpty ? request.body + (signature?.signature ?? []) : request.body)
+        var verified = VerifiedActivity(kind, by: person, id: id, digest: digest)
+        verified.isClosed = activity?.isClosed ?? false
+        return finish(.apply(verified))
     }
 
     private mutating func changeProfile(
         of person: RemotePerson, to document: JSON, _ known: some KnownState
     ) -> Step {
         let user = document["preferredUsername"]?.string?.lowercased()
-        guard let user, FullName(person.name)?.user.lowercased() == user,
-            var changed = RemotePerson(document, name: person.name, fetched: now), changed.id == person.id
+        guard let user, FullName(person.handle)?.user.lowercased() == user,
+            var changed = RemotePerson(document, name: person.handle, fetched: now), changed.id == person.id
         else {
             return search(ActorResolver(refreshing: person, now: now), known) {
                 .profile($0, of: person, .changeProfile)
@@ -241,7 +280,10 @@ package struct InboxRequest: Sendable {
         guard let activity else { return finish(.answer(202)) }
         switch result {
         case .silence: return finish(.answer(503))
-        case .missing, .page: return finish(.answer(202))
+        // Mastodon responds so for a deleted post, but also for one that this site may not fetch.
+        case .notFound where activity.type == "Delete" && known.post(uri: id)?.isForAll == true:
+            return deleted(id, known)
+        case .missing, .notFound, .page: return finish(.answer(202))
         case .gone: return deleted(id, known)
         case .found(let document, _) where document.types.contains("Tombstone"): return deleted(id, known)
         case .found(let document, let url):
@@ -275,7 +317,7 @@ package struct InboxRequest: Sendable {
         case .fetch(let wanted):
             stage = .author(search, note)
             return fetch(wanted, known)
-        case .found(let person): return apply(note, by: person, known)
+        case .found(let person): return apply(note, by: known.identify(person), known)
         case .silence: return finish(.answer(503))
         case .nobody: return finish(.answer(202))
         }
@@ -284,6 +326,9 @@ package struct InboxRequest: Sendable {
     private mutating func apply(_ note: Note, by author: RemotePerson, _ known: some KnownState) -> Step {
         guard !known.refuses(author), let activity else { return finish(.answer(202)) }
         if activity.type == "Announce", let signer {
+            // This may be a retry, long after the signer was read.
+            guard let stored = known.person(id: signer.id), !known.refuses(stored) else { return finish(.answer(202)) }
+            let signer = stored.fetched > signer.fetched ? stored : signer
             let isEmpty = note.message.isEmpty && note.attachments.isEmpty
             return isEmpty ? finish(.answer(202)) : apply(.boostNote(FetchedNote(note, by: author)), by: signer)
         }
@@ -324,7 +369,8 @@ extension VerifiedActivity.Kind {
     fileprivate var isShown: Bool {
         switch self {
         case .follow, .post, .like, .boost, .boostNote: true
-        case .edit, .delete, .block, .changeProfile, .deleteAccount, .undo, .accept, .reject, .move, .report: false
+        case .edit, .delete, .block, .changeProfile, .deleteAccount, .undo, .undoByID, .accept, .reject, .move, .report:
+            false
         }
     }
 }

@@ -3,7 +3,7 @@ import TupleJSON
 /// An activity that another instance sent, before any of it is verified.
 struct IncomingActivity: Sendable {
     let type: String
-    /// Empty only for an activity within another one that does not say it.
+    /// Empty if the activity has none (ActivityPub 3.1).
     let id: String
     /// The id of the person who did it.
     let actor: String
@@ -13,19 +13,22 @@ struct IncomingActivity: Sendable {
     let objectID: String
     private let document: JSON
 
-    /// - Parameter actor: the person who did it, if this activity is within another one. Then it need not repeat that, nor have an id.
+    /// - Parameter actor: the person who did it, if this activity is within another one. Then it need not repeat that.
     /// - Returns: nil if a member is missing that all activities need.
     init?(_ document: JSON, within actor: String? = nil) {
         guard let type = document.types.first, let author = document["actor"]?.values.first?.id ?? actor,
-            let object = document["object"]?.values.first
+            var object = document["object"]?.values.first
         else { return nil }
+        // A group boosts a member's post by announcing the whole activity (FEP-1b12).
+        if type == "Announce", object.types.contains("Create"), let post = object["object"]?.values.first {
+            object = post
+        }
         if case .object = object {} else if object.string == nil { return nil }
         if let id = document["id"]?.string {
             // An id at another instance could be that of somebody else's activity.
             guard RemoteURL.areOfOneHost(id, author) else { return nil }
             self.id = id
         } else {
-            guard actor != nil else { return nil }
             id = ""
         }
         (self.type, self.actor, self.object, self.objectID) = (type, author, object, object.id ?? "")
@@ -37,6 +40,12 @@ struct IncomingActivity: Sendable {
 
     /// The ids of the people who are addressed.
     var people: [String] { ["to", "cc"].flatMap { document[$0]?.ids ?? [] } }
+
+    /// Whether the activity names an audience that does not include everybody.
+    var isClosed: Bool { !people.isEmpty && !people.contains(where: Documents.everybody.contains) }
+
+    /// The activity of a member that a group passes on, such as an edit or a vote.
+    var announced: IncomingActivity? { type == "Announce" ? IncomingActivity(object) : nil }
 
     /// The ids of all objects. Only reports have several.
     var objects: [String] { document["object"]?.ids ?? [] }

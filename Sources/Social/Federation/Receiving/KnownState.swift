@@ -6,6 +6,8 @@ package protocol KnownState: Sendable {
     func person(id: String) -> RemotePerson?
     /// The person whose document has the key with this id.
     func person(keyID: String) -> RemotePerson?
+    /// Whether a remote account has this name as its key or handle.
+    func isTaken(_ name: String) -> Bool
     /// Whether an active local account has exactly this user name.
     func isLocalUser(_ name: String) -> Bool
     /// The local or remote post with this id.
@@ -14,8 +16,7 @@ package protocol KnownState: Sendable {
     func isBlocked(host: String) -> Bool
     /// Whether one of two people blocks the other.
     func isBlocked(_ name: String, _ other: String) -> Bool
-    /// Whether the remote actor follows a local user, or is followed by one.
-    func isLinked(_ name: String) -> Bool
+
     /// Whether a local user follows this remote actor, so that the actor's posts are wanted.
     func isFollowed(_ name: String) -> Bool
     /// Whether the local user has asked to follow this remote actor, or already follows them.
@@ -34,17 +35,19 @@ package protocol KnownState: Sendable {
 extension KnownState {
     package func follow(of other: String, by name: String) -> UInt64? { nil }
     package func refusesReports(from host: String) -> Bool { false }
+    package func isTaken(_ name: String) -> Bool { false }
 
     /// Whether a document may be fetched. Posts and people of this site must never come back as those of another one.
     func allows(_ url: String) -> Bool {
         let host = RemotePerson.host(of: url)
-        return RemoteURL.isValid(url) && host != ownAddress?.host && !isBlocked(host: host)
+        return RemoteURL.isValid(url) && ownAddress?.owns(host) != true && !isBlocked(host: host)
     }
 
-    /// Whether an admin blocks the person, or one of the two hosts in the person's name and id.
-    func refuses(_ person: RemotePerson) -> Bool {
-        let host = person.name.split(separator: "@").last.map { String($0) } ?? ""
-        return [person.host, host, person.name].contains { isBlocked(host: $0) }
+    /// Whether an admin blocks the actor, or the host in its handle or id. A new handle does not end a block.
+    package func refuses(_ person: RemotePerson) -> Bool {
+        let handles = [person.handle, self.person(id: person.id)?.handle].compactMap { $0 }
+        let hosts = handles.compactMap { $0.split(separator: "@").last.map { String($0) } }
+        return ([person.host] + hosts + handles).contains { isBlocked(host: $0) }
     }
 }
 
@@ -56,6 +59,8 @@ package struct KnownPost: Hashable, Sendable {
     package var isForAll: Bool
     /// Whether the post is remote and was fetched. If its instance delivers it later, it still counts as new.
     package var isFetched = false
+    /// Whether the post is a remote reply that this site publishes below a local post.
+    package var isInLocalThread = false
 
     package init(id: UInt64, author: String, isForAll: Bool) {
         (self.id, self.author, self.isForAll) = (id, author, isForAll)
@@ -91,12 +96,16 @@ package struct VerifiedActivity: Sendable {
         case deleteAccount
         /// - Parameter id: the id of the activity that is undone.
         case undo(Kind, id: String)
+        /// Undoes the actor's activity with this id, whatever it was.
+        case undoByID(String)
     }
 
     package var person: RemotePerson
     package var kind: Kind
-    /// The id of the activity.
+    /// The id of the activity; empty if it has none.
     package var id: String
+    /// Whether the activity is addressed to some people only. Only the actor's followers see such a boost.
+    package var isClosed = false
     /// The SHA-256 of the body: see `SeenActivity`.
     package var digest: [UInt8]
 

@@ -67,7 +67,7 @@ package struct AddressSearch: DocumentSearch {
         case .silence: return finish(.silence)
         case .gone: return finish(.nothing)
         case .page(let document) where !asked.contains(document): return ask(document, known)
-        case .missing, .page:
+        case .missing, .notFound, .page:
             // Some instances have no document at the address of a profile page, and none serves the documents of other
             // instances' actors.
             guard let name = address.suggestedName else { return finish(.nothing) }

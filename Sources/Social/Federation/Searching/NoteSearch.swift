@@ -45,7 +45,7 @@ struct NoteSearch: DocumentSearch {
         case .document(let url):
             switch result {
             case .silence: return finish(.silence)
-            case .gone, .missing, .page: return finish(.nothing)
+            case .gone, .missing, .notFound, .page: return finish(.nothing)
             case .found(let document, let place): return read(document, url, from: place, known)
             }
         }

@@ -36,7 +36,7 @@ package enum RemoteAddress: Hashable, Sendable {
         let text = Self.withoutSigns(text)
         guard !text.isEmpty, !text.contains(where: \.isWhitespace) else { return nil }
         let address = Self.writtenName(text).map { RemoteAddress.name($0) } ?? Self.writtenURL(text, at: site)
-        guard let address, address.host != site.host else { return nil }
+        guard let address, !site.owns(address.host) else { return nil }
         self = address
     }
 

@@ -24,7 +24,8 @@ struct OutboxQueue: Sendable {
     mutating func add(_ entry: OutboxEntry) {
         guard entry.id > newest else { return }
         newest = entry.id
-        if !entry.isByServer {
+        // The caller has removed false seals.
+        if !entry.isByServer, entry.seal == nil {
             // The ids decide, so that the next sender of the cluster leaves out the same activities.
             let hour = TupleID(entry.id).milliseconds / Self.hour
             var count = written[entry.person].flatMap { $0.hour == hour ? $0 : nil } ?? Written(hour: hour)

@@ -20,7 +20,7 @@ package struct SignedRequest: Sendable {
 }
 
 /// The header `Signature` of a request (draft-cavage-http-signatures-12).
-package struct RequestSignature: Hashable, Sendable {
+package struct RequestSignature: HTTPSignature, Hashable {
     package var keyID: String
     /// The names of the signed headers in their order, in lower case. Some are no headers, such as `(request-target)`.
     package var headers: [String]
@@ -33,7 +33,7 @@ package struct RequestSignature: Hashable, Sendable {
     private static let target = "(request-target)"
     private static let created = "(created)"
     /// More headers than any instance signs. Without a limit, a short field could name a long header again and again.
-    private static let maximumHeaders = 32
+    static let maximumHeaders = 32
 
     /// Returns nil for a field that cannot be read. Respond with 401 then, so that other instances try their next
     /// format.
@@ -81,11 +81,6 @@ package struct RequestSignature: Hashable, Sendable {
 
     // MARK: - Checking
 
-    /// The reason why the signature proves nothing, even if the key fits: a header that must be signed is missing, the
-    /// digest is wrong, or the request is too old. Check this before you fetch a key.
-    /// - Parameters:
-    ///   - date: the header `Date` in seconds since 1970; nil if it is missing or cannot be read.
-    ///   - now: seconds since 1970.
     package func problem(with request: SignedRequest, date: UInt64?, now: UInt64) -> String? {
         if let algorithm, !["rsa-sha256", "hs2019"].contains(algorithm) {
             return "the algorithm \(algorithm) is not supported"
@@ -113,10 +108,6 @@ package struct RequestSignature: Hashable, Sendable {
         return text(of: request, target: request.target, host: "") == nil ? "a signed header is missing" : nil
     }
 
-    /// Whether the key signed the request.
-    /// - Parameters:
-    ///   - key: the public key in PEM.
-    ///   - host: the name by which others know this site. A proxy may have changed the header `Host`.
     package func isValid(for request: SignedRequest, by key: String, host: String) -> Bool {
         // Some instances sign the path without the query.
         let path = String(request.target.prefix { $0 != "?" })
@@ -187,7 +178,7 @@ package struct RequestSignature: Hashable, Sendable {
 
     // MARK: - Digests
 
-    private static func digest(of body: [UInt8]) -> String {
+    static func digest(of body: [UInt8]) -> String {
         Data(Sodium.SHA256.hash(body)).base64EncodedString()
     }
 

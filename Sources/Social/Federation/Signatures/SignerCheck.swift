@@ -29,7 +29,7 @@ package struct SignerCheck: Sendable {
     private let date: UInt64?
     private let now: UInt64
     private let remembered: RemotePerson?
-    private var signature: RequestSignature?
+    private var signature: (any HTTPSignature)?
     private var search: ActorResolver?
     private var fetches = 0
 
@@ -45,7 +45,7 @@ package struct SignerCheck: Sendable {
     }
 
     package mutating func begin(_ known: some KnownState) -> Step {
-        guard let signature = request.header("Signature").flatMap({ RequestSignature($0) }),
+        guard let signature = request.signature,
             signature.problem(with: request, date: date, now: now / 1_000) == nil,
             RemoteURL.isValid(signature.keyID), RemotePerson.host(of: signature.keyID) != site.host
         else { return .answer(401) }
@@ -74,7 +74,7 @@ package struct SignerCheck: Sendable {
         self.search = nil
         // The key is enough, so the name need not be resolved.
         if var signer = search.candidate {
-            signer.name = known.person(id: signer.id)?.name ?? ""
+            signer.name = known.person(id: signer.id)?.handle ?? ""
             guard !known.refuses(signer) else { return .answer(403) }
             return isValid(signer) ? .signed(by: signer) : .answer(401)
         }

@@ -44,9 +44,11 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     package var id: UInt64
     /// The user name of the local user.
     package var person: String
-    /// Whether the transaction ran with the rights of a server. Users can write only tuples that begin with their own name, and only
-    /// `FederationLimits.entriesPerHour` of these are sent.
+    /// Whether the transaction ran with the rights of a server. Users can write only tuples that begin with their own name.
     package var isByServer: Bool
+    /// A secret that proves that a server made the entry for the user. Users cannot read the outbox, so their programs
+    /// cannot copy it. Of their entries, only `FederationLimits.entriesPerHour` are sent.
+    package var seal: UInt64?
     package var action: Action
     /// The id of the post, tuple or account: see `Action`.
     package var object: UInt64
@@ -84,7 +86,7 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
         self.post = post
         to = entries["to"]?.elements.compactMap(\.text) ?? []
         isForFollowers = entries["followers"] == .bool(true)
-        uri = entries["uri"]?.text
+        (uri, seal) = (entries["uri"]?.text, entries["seal"]?.id)
     }
 
     /// Finds all entries.
@@ -96,6 +98,7 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
             .map([
                 "by": isByServer ? .string(person) : nil, "to": to.isEmpty ? nil : .list(to.map { .string($0) }),
                 "followers": isForFollowers ? .bool(true) : nil, "uri": uri.map { .string($0) },
+                "seal": seal.map { .id($0) },
             ]),
         ]
     }

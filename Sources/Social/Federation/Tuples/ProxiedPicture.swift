@@ -2,28 +2,45 @@ import Foundation
 import Sodium
 
 /// The address at which our servers show a remote picture, so that its instance does not learn who sees it:
-/// `/proxy/<URL in base64url>/<signature>`. The signature keeps strangers from using our servers as a proxy.
-package enum ProxiedPicture {
+/// `/proxy/<subject and URL in base64url>/<signature>`. The signature keeps strangers from using our servers as a proxy.
+package struct ProxiedPicture: Equatable, Sendable {
+    /// The id of the post, account or reported copy that shows the picture. The address works only as long as it does.
+    package var subject: UInt64
+    package var url: String
+
+    package init(_ url: String, of subject: UInt64) { (self.url, self.subject) = (url, subject) }
+
     /// - Parameter secret: the cluster's secret.
-    package static func path(of url: String, secret: [UInt8]) -> String {
-        "/proxy/\(text(of: Array(url.utf8)))/\(signature(of: url, secret))"
+    package func path(secret: [UInt8]) -> String {
+        let content = "\(subject) \(url)"
+        return "/proxy/\(Self.text(of: Array(content.utf8)))/\(Self.signature(of: content, secret))"
     }
 
-    /// - Returns: the picture's URL; nil if the signature is wrong.
-    package static func url(_ encoded: String, signature: String, secret: [UInt8]) -> String? {
+    /// Returns nil if the signature is wrong.
+    package init?(_ encoded: String, signature: String, secret: [UInt8]) {
+        guard
+            let parts = Self.content(encoded, signature: signature, secret: secret)?.split(
+                separator: " ", maxSplits: 1),
+            parts.count == 2, let subject = UInt64(parts[0])
+        else { return nil }
+        self.init(String(parts[1]), of: subject)
+    }
+
+    private static func content(_ encoded: String, signature: String, secret: [UInt8]) -> String? {
         let plain = encoded.replacing("-", with: "+").replacing("_", with: "/")
         let padding = String(repeating: "=", count: (4 - plain.utf8.count % 4) % 4)
-        guard let bytes = Data(base64Encoded: plain + padding), let url = String(bytes: bytes, encoding: .utf8) else {
+        guard let bytes = Data(base64Encoded: plain + padding), let content = String(bytes: bytes, encoding: .utf8)
+        else {
             return nil
         }
         // Compare all bytes in any case. Otherwise, the time would reveal how many are right.
-        let (given, right) = (Array(signature.utf8), Array(self.signature(of: url, secret).utf8))
+        let (given, right) = (Array(signature.utf8), Array(self.signature(of: content, secret).utf8))
         let difference = zip(given, right).reduce(given.count ^ right.count) { $0 | Int($1.0 ^ $1.1) }
-        return difference == 0 ? url : nil
+        return difference == 0 ? content : nil
     }
 
-    private static func signature(of url: String, _ secret: [UInt8]) -> String {
-        text(of: Array(SHA256.authenticationCode(of: Array("proxy:\(url)".utf8), key: secret).prefix(12)))
+    private static func signature(of content: String, _ secret: [UInt8]) -> String {
+        text(of: Array(SHA256.authenticationCode(of: Array("proxy:\(content)".utf8), key: secret).prefix(12)))
     }
 
     private static func text(of bytes: [UInt8]) -> String {

@@ -12,8 +12,17 @@ package struct RemotePerson: Hashable, Sendable {
 
     /// The URL of the person's document.
     package var id: String
-    /// The full name, such as `bea@b.example`. Its host may differ from the one in `id`.
+    /// The account's key, by which all other tuples refer to it. It never changes. Usually it is the handle that the
+    /// actor had when it was first stored, such as `bea@b.example`. Its host may differ from the one in `id`.
     package var name: String
+    /// The current handle, if it differs from the key.
+    package var newHandle: String?
+    /// When the actor got its current handle, in milliseconds since 1970; 0 if it has never had another one than its key.
+    package var renamed: UInt64 = 0
+    /// Whether the actor's own instance has suspended it.
+    package var isSuspended = false
+    /// Since when a local rule blocks the actor, in milliseconds since 1970. Servers set this shortly after the rule.
+    package var blockedSince: UInt64?
     package var inbox: String
     /// The inbox that all actors of that instance share; nil if there is none.
     package var sharedInbox: String?
@@ -48,6 +57,9 @@ package struct RemotePerson: Hashable, Sendable {
     package var fetched: UInt64 = 0
 
     package init(id: String, name: String, inbox: String) { (self.id, self.name, self.inbox) = (id, name, inbox) }
+
+    /// The name that people see and type.
+    package var handle: String { newHandle ?? name }
 
     /// The host in the person's id. Rules, limits and deliveries go by this host.
     package var host: String { Self.host(of: id) }
@@ -85,6 +97,8 @@ package struct RemotePerson: Hashable, Sendable {
         (outbox, successor) = (entries["outbox"]?.text, entries["successor"]?.text)
         aliases = entries["aliases"]?.elements.compactMap(\.text) ?? []
         fetched = entries["fetched"]?.id ?? 0
+        (newHandle, renamed) = (entries["handle"]?.text, entries["renamed"]?.id ?? 0)
+        (isSuspended, blockedSince) = (entries["suspended"] == .bool(true), entries["blocked"]?.id)
     }
 
     package var fields: [Value] {
@@ -101,7 +115,9 @@ package struct RemotePerson: Hashable, Sendable {
                 "approves": approvesFollowers ? .bool(true) : nil, "outbox": outbox.map { .string($0) },
                 "successor": successor.map { .string($0) },
                 "aliases": aliases.isEmpty ? nil : .list(aliases.map { .string($0) }),
-                "fetched": .id(fetched),
+                "fetched": .id(fetched), "handle": newHandle.map { .string($0) },
+                "renamed": renamed == 0 ? nil : .id(renamed), "suspended": isSuspended ? .bool(true) : nil,
+                "blocked": blockedSince.map { .id($0) },
             ]),
         ]
     }

@@ -19,6 +19,7 @@ package enum SeenActivity {
     ///   - digest: that of the body. The transaction fails if it is known (`statement-failed`).
     ///   - id: the activity's id. If an `Undo` of this id arrived earlier, the steps are left out.
     package static func apply(_ steps: [Transaction.Step], once digest: [UInt8], id: String) -> Transaction {
+        guard !id.isEmpty else { return Transaction([.init(.always, steps + self.steps(for: digest))]) }
         let undone = Transaction.Guard.take(space: FederationSpaces.marks, .init(template(Self.digest(ofUndone: id))))
         return Transaction([.init(undone, self.steps(for: digest)), .init(.always, steps + self.steps(for: digest))])
     }
@@ -32,8 +33,13 @@ package enum SeenActivity {
     ) -> Transaction {
         Transaction([
             .init(guarded, steps + self.steps(for: digest)),
-            .init(.always, [write(Self.digest(ofUndone: id))] + self.steps(for: digest)),
+            .init(.always, self.steps(toUndoInAdvance: id, once: digest)),
         ])
+    }
+
+    /// Remembers the id of an activity that has not arrived yet, so that it will have no effect.
+    package static func steps(toUndoInAdvance id: String, once digest: [UInt8]) -> [Transaction.Step] {
+        [write(Self.digest(ofUndone: id))] + steps(for: digest)
     }
 
     /// Writes the digest, and fails if it is there already.

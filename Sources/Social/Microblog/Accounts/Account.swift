@@ -13,7 +13,7 @@ package struct Account: Equatable, Sendable, Identifiable {
 
     package enum Standing: String, Sendable {
         case active
-        /// The user cannot sign in until a moderator restores the account, and the profile is hidden. The posts stay visible.
+        /// The user cannot sign in until a moderator restores the account, and the profile and the posts are hidden.
         case suspended
         /// The name stays taken, so that nobody else can pose as this person.
         case deleted

@@ -32,6 +32,14 @@ package struct AccountService: BlogService {
     /// The account as this server's index has it.
     package func account(named name: AccountName) -> Account? { index.read { $0.account(name) } }
 
+    /// The account whose name somebody wrote. A remote handle may have passed from one account to another.
+    package func account(handle: AccountName) -> Account? {
+        index.read { $0.federation.account(handle: handle) ?? $0.account(handle) }
+    }
+
+    /// Whether a mention of the account's handle still reaches this account.
+    package func holdsHandle(_ account: Account) -> Bool { self.account(handle: account.handle)?.name == account.name }
+
     /// Whether there was an account with this name. The name stays taken.
     package func isDeleted(_ name: AccountName) -> Bool { index.read { $0.accounts.deleted[name.key] != nil } }
 

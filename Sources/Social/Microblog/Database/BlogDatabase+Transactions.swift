@@ -20,6 +20,13 @@ extension BlogDatabase {
         return receipt
     }
 
+    /// Like `commit`, for background work that all servers do. If a step fails, another server was first or the data has
+    /// changed, and the next round knows that.
+    func commitUnlessChanged(_ transaction: BlogTransaction) async throws {
+        guard !transaction.steps.isEmpty else { return }
+        do { try await commit(transaction) } catch let failure as Failure where failure.code == .statementFailed {}
+    }
+
     /// Runs a transaction together with its outbox entries, and does not wait for the index.
     /// - Returns: nil if the guard finds nothing.
     @discardableResult

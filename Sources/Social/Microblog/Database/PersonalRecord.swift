@@ -20,6 +20,8 @@ package struct PersonalRecord: Hashable, Sendable {
         case alias
         /// `(full name, id)`: the account to which the owner has moved.
         case successor
+        /// `(post, true)`: the owner is remote, and boosted the post for their followers only.
+        case closedBoost = "closed-boost"
         // Records that only their owner sees, in `BlogSpaces.own`.
         /// `(post)`: no notifications from the thread that began with this post.
         case mutedThread = "muted-thread"
@@ -47,6 +49,10 @@ package struct PersonalRecord: Hashable, Sendable {
         case approvesFollowers = "approves-followers"
         /// `(user)`: the owner accepts the follow that this user had written before.
         case approvedFollower = "approved-follower"
+        /// `(user)`: this user's follow must wait for approval, because a rule limited the user.
+        case heldFollower = "held-follower"
+        /// `(instance or handle, rule, [followers, followed])` and `(instance or handle, post)`: see `FederationNotice`.
+        case severed, undelivered
         /// `(id)`: the owner no longer approves followers. The servers still have to accept the remote followers whose
         /// follows have a higher id.
         case acceptingFollowers = "accepting-followers"
@@ -67,7 +73,7 @@ package struct PersonalRecord: Hashable, Sendable {
 
         var space: String {
             switch self {
-            case .pin, .vote, .featuredTopic, .endorsement, .collection, .collected, .alias, .successor:
+            case .pin, .vote, .featuredTopic, .endorsement, .collection, .collected, .alias, .successor, .closedBoost:
                 BlogSpaces.relations
             default: BlogSpaces.own
             }
@@ -87,6 +93,10 @@ package struct PersonalRecord: Hashable, Sendable {
         guard (3...5).contains(fields.count), let kind = fields[0].text.flatMap(Kind.init), let name = fields[1].name
         else { return nil }
         self.init(kind, by: name, Array(fields.dropFirst(2)))
+    }
+
+    static func closedBoost(of post: UInt64, by name: AccountName) -> PersonalRecord {
+        PersonalRecord(.closedBoost, by: name, [.id(post), .bool(true)])
     }
 
     var fields: [Value] { [.string(kind.rawValue), .name(by)] + values }

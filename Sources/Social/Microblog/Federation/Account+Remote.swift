@@ -30,16 +30,19 @@ extension Account {
         self.remoteData = remoteData
     }
 
+    /// The name that people see and type. For a remote user, `name` is only the key of the account.
+    package var handle: AccountName { remoteData?.person.newHandle.map { AccountName($0) } ?? name }
+
     /// The user name without the host.
     package var shortName: String {
-        guard remote != nil, let host = name.host else { return name.text }
-        return String(name.text.dropLast(host.count + 1))
+        guard remote != nil, let host = handle.host else { return name.text }
+        return String(handle.text.dropLast(host.count + 1))
     }
 
     /// - Parameters:
-    ///   - here: the host of this site.
+    ///   - here: this site.
     ///   - secret: the cluster's secret.
-    init(_ person: RemotePerson, here: String?, _ secret: [UInt8]?) {
+    init(_ person: RemotePerson, here: SiteAddress?, _ secret: [UInt8]?) {
         self = .stranger(AccountName(person.name))
         let host = name.host ?? ""
         func text(_ text: String) -> String { RemoteText.withNames(text, here: here, from: host) }
@@ -47,9 +50,10 @@ extension Account {
         profile.note = text(person.note)
         profile.fields = person.properties.map { .init(name: $0.name, value: text($0.value)) }
         profile.isBot = person.isBot
+        let subject = id.rawValue
         func path(_ url: String?) -> String? {
             guard let url, let secret, url.hasPrefix("https://") else { return nil }
-            return ProxiedPicture.path(of: url, secret: secret)
+            return ProxiedPicture(url, of: subject).path(secret: secret)
         }
         remoteData = RemoteData(person: person, avatar: path(person.avatar), header: path(person.header))
     }
@@ -61,9 +65,9 @@ extension Account {
 extension AttachedPicture {
     /// A picture of a remote post. Our servers proxy it, so that its instance does not learn who sees it.
     /// - Parameter secret: the cluster's secret.
-    func proxied(of owner: AccountName, _ secret: [UInt8]?) -> ShownPicture? {
+    func proxied(in post: TupleID, of owner: AccountName, _ secret: [UInt8]?) -> ShownPicture? {
         guard let url, let secret, owner.isRemote else { return nil }
-        return ShownPicture(image: self, address: ProxiedPicture.path(of: url, secret: secret))
+        return ShownPicture(image: self, address: ProxiedPicture(url, of: post.rawValue).path(secret: secret))
     }
 }
 
@@ -72,13 +76,13 @@ enum RemoteText {
     /// Rewrites mentions to their local form: `@ada@blog.example` is our `@ada`, and a bare `@carl` is a user of the
     /// author's instance.
     /// - Parameters:
-    ///   - here: the host of this site.
+    ///   - here: this site.
     ///   - host: the host in the author's name.
-    static func withNames(_ text: String, here: String?, from host: some StringProtocol) -> String {
+    static func withNames(_ text: String, here: SiteAddress?, from host: some StringProtocol) -> String {
         var (plain, place) = ("", text.startIndex)
         for part in MessagePart.parts(of: text) {
             switch part {
-            case .handle(let name, let there) where there.lowercased() == here:
+            case .handle(let name, let there) where here?.owns(there) == true:
                 plain += text[place..<name.endIndex]
                 place = there.endIndex
             case .mention(let name):

@@ -69,7 +69,7 @@ extension FederationService {
             person = self.person(id: person.id) ?? person
         }
         guard person.aliases.contains(own) else {
-            let (new, old) = ("@\(person.name)", "@\(user.name)@\(site.host)")
+            let (new, old) = ("@\(person.handle)", "@\(user.name)@\(site.accountDomain)")
             throw BlogError(.notAllowed, "\(new) does not name this account yet. Add \(old) there as an alias first.")
         }
         let record = Self.record(.successor, of: user.name, person)
@@ -77,6 +77,11 @@ extension FederationService {
         transaction.add(.takeIfAny(space: record.kind.space, .init(record.template(anyLast: 2))))
         let written = transaction.add(record.written)
         transaction.federate(.move(written))
+        // The instances of people who block the user can then block the new account, too.
+        let blocks = try await database.readAll(.strings("block", nil, user.name.text), from: BlogSpaces.own)
+        var notice = OutboxEntry(.move, by: user.name.text, isByServer: true)
+        notice.to = blocks.compactMap(\.tuple.fields[1].name).filter(\.isRemote).prefix(BlogLimits.follows).map(\.text)
+        if !notice.to.isEmpty { transaction.add(notice.step(object: written.id)) }
         try await database.commit(transaction)
     }
 
@@ -97,7 +102,7 @@ extension FederationService {
 
     private static func record(
         _ kind: PersonalRecord.Kind, of name: AccountName, _ person: RemotePerson
-    ) -> PersonalRecord { PersonalRecord(kind, by: name, [.string(person.name), .string(person.id)]) }
+    ) -> PersonalRecord { PersonalRecord(kind, by: name, [.string(person.handle), .string(person.id)]) }
 
     private static let noAccount = BlogError(
         .invalid, "Enter the full name of your other account, such as @ada@old.example.")
@@ -134,7 +139,7 @@ extension FederationService {
 
     /// The user name of a local user whom a file from another instance lists by full name.
     func localName(of name: AccountName) -> AccountName? {
-        guard let host = name.host?.lowercased(), host == index.read(\.federation.site)?.host else { return nil }
+        guard let host = name.host?.lowercased(), ownAddress?.owns(host) == true else { return nil }
         return AccountName(name.text.dropLast(host.count + 1))
     }
 
@@ -155,44 +160,36 @@ extension InboxService {
         case .local(let name):
             guard federation.isLocalUser(name), let site = index.read(\.federation.site) else { return false }
             (new, old.successor) = (AccountName(name), site.person(name))
-        case .remote(let person):
-            guard person.id != old.id, !federation.isBlocked(person) else { return false }
+        case .remote(let fetched):
+            let person = federation.identify(fetched)
+            guard person.id != old.id, !federation.refuses(person) else { return false }
             (new, old.successor) = (AccountName(person.name), person.id)
-            try await federation.steps(toRemember: person, in: &transaction, isLinked: federation.isLinked(person.name))
+            // The new account must be known before a block can be delivered to it.
+            try await federation.remember(person)
+            federation.steps(toCopyRuleOf: old, to: person, &transaction)
         }
-        try await federation.steps(toRemember: old, in: &transaction, isLinked: federation.isLinked(old.name))
-        // A user who mutes or blocks the old account does not want to see the new one, either.
-        for kind in ["mute", "block"] {
-            for name in try await people(who: kind, old.name) where name != new {
-                // Hundreds may have blocked somebody. If the server dies midway, the `Move` comes again, and the rest is done then.
-                if transaction.steps.count >= FederationMaintenance.stepsAtOnce {
-                    try await database.commit(transaction)
-                    transaction = BlogTransaction(federating: .nothing)
-                }
-                index.read { $0.addSteps(toRepeat: kind, by: name, of: AccountName(old.name), for: new, &transaction) }
-            }
+        try await federation.steps(toRemember: old, in: &transaction)
+        // If the server dies midway, the `Move` comes again, and the rest is copied then.
+        for kind in FederationService.Restriction.allCases {
+            try await federation.copy(kind, of: AccountName(old.name), to: new)
         }
         return true
-    }
-
-    /// - Parameter kind: `mute` or `block`.
-    private func people(who kind: String, _ other: String) async throws(Failure) -> [AccountName] {
-        let found = try await server.readAllPages(.strings(kind, nil, other), from: BlogSpaces.own, consistency: .local)
-        return Set(found.compactMap(\.tuple.fields[1].name)).sorted()
     }
 
 }
 
 extension FederationMaintenance {
     /// The steps that one transaction may have. Each follow takes some of them.
-    fileprivate static let stepsAtOnce = Limits.steps - 150
+    private static let stepsAtOnce = Limits.steps - 150
 
     /// Moves the follows of local users to the new accounts of those who have moved. Each transaction moves some, and
     /// all servers may do this at once.
     func moveFollows() async throws {
         let moves = index.read { state in
             state.requests.successors.keys.compactMap { old -> (old: AccountName, new: AccountName)? in
-                guard state.isWanted(old), let new = state.successor(of: old) else { return nil }
+                guard state.isWanted(old), !state.federation.isSuspended(old), let new = state.successor(of: old) else {
+                    return nil
+                }
                 return (old, new)
             }.sorted { $0.old < $1.old }
         }
@@ -215,50 +212,13 @@ extension FederationMaintenance {
                 // Another server has moved some of them, or somebody has just unfollowed. The next round knows that.
                 continue
             }
-            // The new account must stay known while somebody follows it.
-            if let person = federation.person(new) { try await database.keep(person) }
         }
-    }
-}
-
-extension BlogDatabase {
-    /// Ends the lease of a remote user whom a local user follows. If the server dies before this, the person is written
-    /// again once the lease has ended.
-    func keep(_ person: RemotePerson) async throws(Failure) {
-        let found = try await server.read(
-            RemotePerson.template(id: person.id), from: FederationSpaces.people, timeout: .none, consistency: .local)
-        guard let tuple = found.tuple else { return }
-        _ = try await server.renew(tuple.id, in: FederationSpaces.people, lease: .forever)
     }
 }
 
 extension BlogIndex.State {
     fileprivate func successorRecord(of name: AccountName) -> PersonalRecord? {
         numbers[name].flatMap { people[Int($0)].records[.successor] }?.max { $0.key < $1.key }?.value
-    }
-
-    /// Adds the steps by which a local user mutes or blocks a new account, too. A mute for a limited time is not
-    /// repeated.
-    fileprivate func addSteps(
-        toRepeat kind: String, by name: AccountName, of old: AccountName, for new: AccountName,
-        _ transaction: inout BlogTransaction
-    ) {
-        let isShort = personal[name]?.followOptions[old]?.followOptions.mutedUntil != nil
-        let isKnown = (kind == "mute" ? person(name)?.muted : person(name)?.blocked)?[new] != nil
-        guard isLocal(name), !isKnown, !(isShort && kind == "mute") else { return }
-        let fact = kind == "mute" ? Fact.mute(by: name, new) : .block(by: name, new)
-        transaction.add(.takeIfAny(space: fact.space, .init(fact.template)))
-        let written = transaction.add(.write(fact.fields, to: fact.space))
-        guard kind == "block" else { return }
-        for (follower, followed) in [(name, new), (new, name)] {
-            let follow = Fact.follow(by: follower, followed)
-            transaction.add(.takeIfAny(space: follow.space, .init(follow.template)))
-            transaction.add(InboxService.endOfFollow(of: followed, by: follower))
-        }
-        guard new.isRemote else { return }
-        var block = OutboxEntry(.block, by: name.text, isByServer: true)
-        block.to = [new.text]
-        transaction.add(block.step(object: written.id))
     }
 
     /// Adds the steps by which a local user follows a new account instead of the old one.

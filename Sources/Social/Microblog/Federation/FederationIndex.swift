@@ -24,53 +24,71 @@ struct FederationIndex: Sendable {
     /// The cluster's key as it is stored.
     private(set) var key: (id: UInt64, sealed: [UInt8])?
     private(set) var people: [AccountName: Known] = [:]
-    /// The names in `people` by their spelling in lower case.
+    /// The keys in `people` by their handles in lower case. An account keeps a handle that has passed to another one.
+    private var handles: [String: Set<AccountName>] = [:]
+    /// The keys in `people` by their spelling in lower case.
     private var spellings: [String: AccountName] = [:]
     private var namesByID: [String: AccountName] = [:]
     private var namesByKey: [String: AccountName] = [:]
     private var namesByAccount: [UInt64: AccountName] = [:]
-    /// The remote actors of each host, with the ids of their tuples. The oldest id tells since when that instance has
-    /// been known.
-    private(set) var hosts: [String: [AccountName: UInt64]] = [:]
+    /// All remote actors, and the followers of each local user.
+    private(set) var inboxes = InboxTable()
+    private(set) var followerInboxes: [AccountName: InboxTable] = [:]
+    private(set) var suspensions = SuspensionTable()
     /// For each host, the number of its actors who follow a local user or are followed by one. Each incoming activity
     /// needs this.
     private var links: [String: Int] = [:]
     /// The remote followers of each local user.
     private(set) var followers: [AccountName: [AccountName: Follow]] = [:]
     /// The local users whom each remote actor follows.
-    private var followed: [AccountName: Set<AccountName>] = [:]
+    private(set) var followed: [AccountName: Set<AccountName>] = [:]
     /// The remote actors whom a local user follows, or has asked to follow.
     private var wanted: Set<AccountName> = []
     private(set) var rules = HostRules()
     private(set) var posts = RemotePostTable()
-    /// The full names that local posts mention.
+    /// The handles of remote users that local posts mention.
     private(set) var mentions: [UInt64: [AccountName]] = [:]
-    /// People whose last follow has ended. Their tuples need a lease again.
-    private var unlinked: Set<AccountName> = []
-    /// Actors whose tuple expired although a follow links them to a local user, or their posts are still stored.
-    /// Without the tuple, their inboxes and names are unknown.
-    private var lost: [RemotePerson] = []
-    /// Counts the new rules and actors that may have made a known actor blocked.
-    private(set) var blocks = 0
-    /// The same at the last search that found no such person.
-    private var settledBlocks = 0
+    /// By post, the remote actors who boosted it for their followers only.
+    var closedBoosts: [UInt64: Set<AccountName>] = [:]
 
     /// Pruning keeps the tables within their limits. This factor bounds only the tuples that anybody could write before
     /// there were policies.
     private static let room = 2
 
     var isOn: Bool { setting?.setting.state == .on }
-    var site: SiteAddress? { setting.flatMap { SiteAddress($0.setting.address) } }
+    var site: SiteAddress? { setting?.setting.site }
 
     // MARK: - Reading
 
-    /// The person with this full name, in upper or lower case.
+    /// The account with this key, or else with this handle, in upper or lower case. Use it for stored names.
     func account(named name: AccountName) -> Account? {
         guard setting != nil, !people.isEmpty else { return nil }
-        return shown((people[name] ?? spellings[name.text.lowercased()].flatMap { people[$0] })?.account)
+        return shown((known(key: name) ?? known(handle: name))?.account)
     }
 
-    /// The person with exactly this name.
+    /// The account with this handle, or else the one that had it first. Use it for names that people wrote.
+    func account(handle: AccountName) -> Account? {
+        guard setting != nil, !people.isEmpty else { return nil }
+        return shown((known(handle: handle) ?? known(key: handle))?.account)
+    }
+
+    /// The handle of the account with this key; any other name as it is.
+    func handle(of name: AccountName) -> AccountName { people[name]?.account.handle ?? name }
+
+    /// Whether several accounts have this handle, so that a rule for it applies to all of them.
+    func isShared(handle: String) -> Bool { handles[handle.lowercased()]?.count ?? 0 > 1 }
+
+    private func known(key: AccountName) -> Known? {
+        people[key] ?? spellings[key.text.lowercased()].flatMap { people[$0] }
+    }
+
+    /// The account that got the handle last.
+    private func known(handle: AccountName) -> Known? {
+        func rank(_ known: Known) -> (UInt64, UInt64) { (known.account.remote?.renamed ?? 0, known.tuple) }
+        return handles[handle.text.lowercased()]?.lazy.compactMap { people[$0] }.max { rank($0) < rank($1) }
+    }
+
+    /// The account with exactly this key.
     func account(of name: AccountName) -> Account? { setting == nil ? nil : shown(people[name]?.account) }
 
     func account(id: UInt64) -> Account? { setting == nil ? nil : namesByAccount[id].flatMap(account(of:)) }
@@ -104,26 +122,13 @@ struct FederationIndex: Sendable {
         if rules.blocks(name) { return true }
         guard setting.isOnlyForAllowed, !rules.allows(name) else { return false }
         let domain = HostRules.domain(of: name)
-        return domain.contains(".") && domain != site?.host ?? ""
+        return domain.contains(".") && site?.owns(domain) != true
     }
 
-    func isBlocked(_ person: RemotePerson) -> Bool { isBlocked(person.host) || isBlocked(person.name) }
+    func isBlocked(_ person: RemotePerson) -> Bool { isBlocked(person.host) || isBlocked(person.handle) }
 
-    /// Returns a function that finds a given number of actors who are blocked by a rule but still stored. It looks at
-    /// all actors, which takes long on a large site. So call it without holding the index's lock.
-    var blockedPeople: @Sendable (Int) -> [RemotePerson] {
-        guard !rules.isEmpty, setting != nil else { return { _ in [] } }
-        return { [people, rules] limit in
-            Array(people.values.lazy.compactMap(\.account.remote).filter(rules.blocks).prefix(limit))
-        }
-    }
-
-    /// Whether a rule may block actors who are still stored.
-    var mayHaveBlockedActors: Bool { blocks != settledBlocks }
-
-    /// Notes that a search found nobody.
-    /// - Parameter blocks: the number of `blocks` when the search began.
-    mutating func noteNobodyBlocked(at blocks: Int) { settledBlocks = max(settledBlocks, blocks) }
+    /// Whether a rule blocks the actor, or its own instance has suspended it. Then all that it did is hidden.
+    func isSuspended(_ name: AccountName) -> Bool { suspensions.hidden.contains(name) && setting != nil }
 
     // MARK: - Changing
 
@@ -154,7 +159,10 @@ struct FederationIndex: Sendable {
             if let id = RuleImport.id(ofConfirmed: fields) { rules.change(import: id, isPresent: isPresent) }
             guard let rule = HostRule(fields) else { return }
             rules.change(rule, id, isPresent: isPresent, upTo: Self.room * FederationLimits.rules)
-            if isPresent, rule.kind == .block { blocks += 1 }
+            let target = rule.host.lowercased()
+            for name in suspensions.byDomain[target] ?? handles[target] ?? [] {
+                if let person = people[name]?.account.remote { suspensions.evaluate(person, rules) }
+            }
         } else if let follow = RemoteFollow(fields) {
             change(follow, id, isPresent: isPresent)
         } else if let person = RemotePerson(fields) {
@@ -167,7 +175,8 @@ struct FederationIndex: Sendable {
         // `FollowRequests` has the follows in which the followed person is remote.
         guard !other.isRemote else { return }
         if isPresent {
-            guard followed.count < Self.room * FederationLimits.people || followed[name] != nil else { return }
+            guard setting != nil || followed.count < Self.room * FederationLimits.people else { return }
+            if let person = people[name]?.account.remote { setInbox(of: person, following: other, isPresent: true) }
             let wasLinked = isLinked(name)
             followers[other, default: [:]][name] = Follow(tuple: id, id: follow.id)
             followed[name, default: []].insert(other)
@@ -176,10 +185,16 @@ struct FederationIndex: Sendable {
             followers[other]?[name] = nil
             if followers[other]?.isEmpty ?? false { followers[other] = nil }
             followed[name]?.remove(other)
+            if let person = people[name]?.account.remote { setInbox(of: person, following: other, isPresent: false) }
             guard followed[name]?.isEmpty ?? false else { return }
             followed[name] = nil
             noteLink(of: name, true)
         }
+    }
+
+    private mutating func setInbox(of person: RemotePerson, following name: AccountName, isPresent: Bool) {
+        followerInboxes[name, default: InboxTable()].set(person, isPresent: isPresent)
+        if followerInboxes[name]?.isEmpty == true { followerInboxes[name] = nil }
     }
 
     /// Notes whether a local user follows a remote user, or wants to.
@@ -193,7 +208,6 @@ struct FederationIndex: Sendable {
     /// Notes that a follow between a remote user and a local user has begun or ended.
     private mutating func noteLink(of name: AccountName, _ wasLinked: Bool) {
         let isLinked = isLinked(name)
-        if isLinked { unlinked.remove(name) } else { unlinked.insert(name) }
         guard isLinked != wasLinked, let host = people[name]?.account.remote?.host else { return }
         countLink(at: host, isLinked ? 1 : -1)
     }
@@ -205,25 +219,31 @@ struct FederationIndex: Sendable {
 
     private mutating func add(_ person: RemotePerson, _ id: UInt64, _ secret: [UInt8]?) {
         let name = AccountName(person.name)
-        // The person may have another name than before.
+        // A server of an earlier release changes the key when the handle changes.
         if let former = namesByID[person.id], former != name, let known = people[former] { forget(former, known) }
         if let known = people[name] { forget(name, known) }
-        guard name.isRemote, people.count < Self.room * FederationLimits.people else { return }
-        let account = Account(person, here: site?.host, secret)
+        guard name.isRemote, setting != nil || people.count < Self.room * FederationLimits.people else { return }
+        let account = Account(person, here: site, secret)
         people[name] = Known(tuple: id, account: account)
         spellings[name.text.lowercased()] = name
         (namesByID[person.id], namesByAccount[account.id.rawValue]) = (name, name)
         if !person.keyID.isEmpty { namesByKey[person.keyID] = name }
-        hosts[person.host, default: [:]][name] = id
-        if isLinked(name) { countLink(at: person.host, 1) }
-        if rules.blocks(person) { blocks += 1 }
+        list(person, isPresent: true)
+    }
+
+    private mutating func list(_ person: RemotePerson, isPresent: Bool) {
+        let name = AccountName(person.name)
+        handles.set(name, in: person.handle.lowercased(), isPresent: isPresent)
+        inboxes.set(person, isPresent: isPresent)
+        for other in followed[name] ?? [] { setInbox(of: person, following: other, isPresent: isPresent) }
+        suspensions.set(person, isPresent: isPresent, rules)
+        if isLinked(name) { countLink(at: person.host, isPresent ? 1 : -1) }
     }
 
     private mutating func remove(_ person: RemotePerson, _ id: UInt64) {
         let name = AccountName(person.name)
         guard let known = people[name], known.tuple == id else { return }
         forget(name, known)
-        if isLinked(name) { lost.append(person) }
     }
 
     private mutating func forget(_ name: AccountName, _ known: Known) {
@@ -233,9 +253,7 @@ struct FederationIndex: Sendable {
         guard let person = known.account.remote else { return }
         if namesByID[person.id] == name { namesByID[person.id] = nil }
         if namesByKey[person.keyID] == name { namesByKey[person.keyID] = nil }
-        hosts[person.host]?[name] = nil
-        if hosts[person.host]?.isEmpty ?? false { hosts[person.host] = nil }
-        if isLinked(name) { countLink(at: person.host, -1) }
+        list(person, isPresent: false)
     }
 
     // MARK: - Posts
@@ -256,24 +274,4 @@ struct FederationIndex: Sendable {
         posts.remove(post)
     }
 
-    // MARK: - Maintenance
-
-    /// Notes that somebody's tuple expired before their posts.
-    mutating func miss(_ person: RemotePerson) {
-        if !isLinked(AccountName(person.name)) { lost.append(person) }
-    }
-
-    var hasMaintenance: Bool { !unlinked.isEmpty || !lost.isEmpty }
-
-    /// The people whose tuples need a lease, and those whose tuples must be written again.
-    mutating func takeMaintenance() -> (unlinked: [Known], lost: [RemotePerson]) {
-        defer { (unlinked, lost) = ([], []) }
-        return (unlinked.sorted().compactMap { people[$0] }, lost)
-    }
-
-    /// Puts back maintenance that could not be done, for a later attempt.
-    mutating func putBack(_ maintenance: (unlinked: [Known], lost: [RemotePerson])) {
-        unlinked.formUnion(maintenance.unlinked.map(\.account.name).filter { !isLinked($0) })
-        lost += maintenance.lost
-    }
 }

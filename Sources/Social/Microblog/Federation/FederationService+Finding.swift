@@ -77,6 +77,27 @@ extension FederationService {
         }
     }
 
+    /// Resolves the handles in a post that is not public, before it is written.
+    /// - Throws: `invalid` if a recipient of a direct message does not exist or is blocked, or if it is not certain whom a
+    ///   former handle means now. If the instance of an unknown recipient is unreachable, the message waits.
+    func check(recipientsOf draft: Draft, by user: SignedInUser) async throws {
+        guard draft.visibility.isClosed, memory.finder != nil else { return }
+        var mayWait = draft.visibility == .direct
+        for case .handle(let name, let host) in MessagePart.parts(of: draft.message) {
+            let handle = "\(name)@\(host)"
+            let known = index.read { $0.federation.account(handle: AccountName(handle))?.remote }
+            let isFormer = known.map { $0.handle.lowercased() != handle.lowercased() } ?? false
+            guard isFormer || mayWait && known.map(refuses) ?? true else { continue }
+            do {
+                _ = try await find("@\(handle)", by: user)
+            } catch let problem as BlogError where problem.kind != .tooMany {
+                guard problem.kind == .outOfOrder, !isFormer else { throw BlogError(.invalid, problem.phrase) }
+                // One timeout is enough for a request. The other recipients are looked for in the background.
+                mayWait = false
+            }
+        }
+    }
+
     private static func nothing(at address: RemoteAddress) -> BlogError {
         switch address {
         case .name(let name): BlogError(.notFound, "There is no account \(name).")
@@ -87,7 +108,10 @@ extension FederationService {
     /// The actor or post at this address, if it is already stored.
     private func known(at address: RemoteAddress) -> RemoteFinding? {
         switch address {
-        case .name(let name): return person(AccountName(name)).map { .person(AccountName($0.name)) }
+        case .name(let name):
+            // A handle that an account has given up may belong to another one now.
+            let account = index.read { $0.federation.account(handle: AccountName(name)) }
+            return account.flatMap { $0.handle.text.lowercased() == name.lowercased() ? .person($0.name) : nil }
         case .url(let url):
             let (post, person) = index.read { ($0.federation.posts.post(at: url), $0.federation.person(id: url)) }
             if let post { return .post(TupleID(post)) }
@@ -103,7 +127,7 @@ extension FederationService {
     /// Fetches the profile and the latest posts of a remote user if they are old. A page that shows the person calls
     /// this first.
     package func refresh(_ name: AccountName, for user: SignedInUser) async {
-        guard let person = person(name), !isBlocked(person) else { return }
+        guard let person = person(name), !refuses(person) else { return }
         await ask(about: ["person \(person.id)"]) { await $0.refresh(person) }
     }
 

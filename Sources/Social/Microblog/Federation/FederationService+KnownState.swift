@@ -6,6 +6,8 @@ extension FederationService: KnownState {
     package var ownAddress: SiteAddress? { index.read { $0.federation.site } }
     package func person(id: String) -> RemotePerson? { index.read { $0.federation.person(id: id) } }
     package func person(keyID: String) -> RemotePerson? { index.read { $0.federation.person(keyID: keyID) } }
+    package func isTaken(_ name: String) -> Bool { person(AccountName(name)) != nil }
+
     package func isLocalUser(_ name: String) -> Bool { index.read { $0.isActiveLocal(AccountName(name)) } }
 
     package func post(uri: String) -> KnownPost? {
@@ -22,6 +24,7 @@ extension FederationService: KnownState {
             let isForAll = state.federation.posts[id] == nil ? state.isPublic(id) : state.isForAll(id)
             var known = KnownPost(id: id, author: author.text, isForAll: isForAll)
             known.isFetched = state.federation.posts[id] != nil && state.limited[id]?.isBackfilled ?? false
+            known.isInLocalThread = isForAll && state.isInLocalThread(id)
             return known
         }
     }
@@ -31,8 +34,6 @@ extension FederationService: KnownState {
     package func isBlocked(_ name: String, _ other: String) -> Bool {
         index.read { $0.blocks(AccountName(name), AccountName(other)) }
     }
-
-    package func isLinked(_ name: String) -> Bool { index.read { $0.federation.isLinked(AccountName(name)) } }
 
     /// The first posts may arrive before the `Accept` of a follow, so actors who have not accepted yet count, too.
     package func isFollowed(_ name: String) -> Bool { index.read { $0.isWanted(AccountName(name)) } }
@@ -58,9 +59,6 @@ extension FederationService: KnownState {
 
     /// Whether a follow links any actor of another instance to a local user.
     package func isLinked(host: String) -> Bool { index.read { $0.federation.isLinked(host: host) } }
-
-    /// Whether nothing may pass between this instance and the actor or their instance.
-    package func isBlocked(_ person: RemotePerson) -> Bool { index.read { $0.federation.isBlocked(person) } }
 
     /// Whether only followers see the posts of this remote user. Mastodon calls such people limited.
     package func isLimited(_ name: AccountName) -> Bool { index.read { $0.federation.isLimited(name) } }

@@ -8,20 +8,15 @@ extension FederationService {
         index.read { $0.federation.account(named: name)?.remote }
     }
 
-    /// Stores a person, or replaces what is known of them. Their API id follows from the name.
+    /// Stores a person, or replaces what is known of them. Their API id follows from the account's key.
     /// - Parameter post: the outbox entry of a post that mentions the actor, who was unknown when it was written. The
     ///   same transaction sends the post to them, too: otherwise, they would never get it if this server died in
     ///   between.
     package func remember(_ person: RemotePerson, resending post: OutboxEntry? = nil) async throws {
         for attempt in 0..<8 {
             var transaction = BlogTransaction(federating: .nothing)
-            let known = try await self.steps(toRemember: person, in: &transaction, isLinked: isLinked(person.name))
-            // A replaced tuple keeps its lease, which began when the person was stored. Renew it first: after an error,
-            // callers write the outbox entry again.
-            if let known, !isLinked(person.name) {
-                let lease = Timeout.milliseconds(FederationLimits.personMilliseconds)
-                _ = try await server.renew(known, in: FederationSpaces.people, lease: lease)
-            }
+            let person = identify(person)
+            try await self.steps(toRemember: person, in: &transaction)
             if let post, [.post, .edit].contains(post.action), setting?.state == .on {
                 var entry = OutboxEntry(post.action, by: post.person, isByServer: true, object: post.object)
                 entry.to = [person.name]
@@ -31,6 +26,7 @@ extension FederationService {
                 try await database.commit(transaction)
             } catch let failure as Failure where failure.code == .statementFailed && attempt < 7 {
                 // Another server stored the same person.
+                try await database.catchUp(.local)
                 continue
             }
             return
@@ -39,60 +35,69 @@ extension FederationService {
 
     /// Adds the steps that store a person. The tuple keeps its id, which tells since when the actor's instance has been
     /// known.
-    /// - Parameter isLinked: whether a follow links the person to a local user. Then the tuple needs no lease.
-    /// - Returns: the tuple that is replaced; nil if the person is new.
-    @discardableResult
-    func steps(
-        toRemember person: RemotePerson, in transaction: inout BlogTransaction, isLinked: Bool
-    ) async throws -> TupleID? {
+    /// - Parameter person: an actor that `identify` returned. The steps fail if another server has given it another key.
+    func steps(toRemember person: RemotePerson, in transaction: inout BlogTransaction) async throws {
         let person = person.bounded
-        try await forgetFormerOwner(of: person.name, now: person.id)
-        let known = RemotePerson.template(id: person.id)
-        let found = try await server.read(
-            known, from: FederationSpaces.people, timeout: .none, consistency: .local
-        ).tuple
-        guard let found else {
-            transaction.add(.absent(space: FederationSpaces.people, .init(known)))
-            let lease = isLinked ? Timeout.forever : .milliseconds(FederationLimits.personMilliseconds)
-            transaction.add(.write(person.fields, to: FederationSpaces.people, lease: lease))
-            return nil
+        let (space, known) = (FederationSpaces.people, RemotePerson.template(id: person.id))
+        let found = try await server.read(known, from: space, timeout: .none, consistency: .local).tuple
+        let former = found.flatMap { RemotePerson($0.tuple.fields) }
+        if former?.isSame(as: person) == true { return }
+        if former == nil {
+            transaction.add(.absent(space: space, .init(known)))
+            transaction.add(.absent(space: space, .init(RemotePerson.template(name: person.name))))
+            transaction.add(.write(person.fields, to: space))
+        } else {
+            transaction.replace(RemotePerson.template(id: person.id, name: person.name), in: space, with: person.fields)
         }
-        if let former = RemotePerson(found.tuple.fields), former.isSame(as: person) { return found.id }
-        transaction.replace(known, in: FederationSpaces.people, with: person.fields)
-        return found.id
+        if person.handle != former?.handle ?? person.name {
+            try await steps(toRename: person, from: former, &transaction)
+        }
     }
 
-    /// Forgets the person who had a name before somebody else at that instance got it. The new owner must not take over
-    /// the follows and posts, and two people with one name would keep the sender waiting.
-    /// - Parameter id: the id of the new owner.
-    private func forgetFormerOwner(of name: String, now id: String) async throws {
-        let page = Page(limit: 10)
-        let found = try await server.readAll(
-            RemotePerson.template(name: name), from: FederationSpaces.people, page: page, consistency: .local)
-        for former in found.tuples.compactMap({ RemotePerson($0.tuple.fields) }) where former.id != id {
-            try await forget(former.id)
+    /// A rule for one account follows its handle. And an account that takes the handle of a blocked one is blocked, too.
+    private func steps(toRename person: RemotePerson, from former: RemotePerson?, _ transaction: inout BlogTransaction)
+        async throws
+    {
+        let holder = index.read { $0.federation.account(handle: AccountName(person.handle))?.remote }
+        if let holder, holder.id != person.id, holder.handle.lowercased() == person.handle.lowercased() {
+            try await copy(.block, of: AccountName(holder.name), to: AccountName(person.name))
         }
+        guard let former, let rule = steps(toCopyRuleOf: former, to: person, &transaction),
+            !index.read({ $0.federation.isShared(handle: former.handle) })
+        else { return }
+        transaction.add(.takeIfAny(space: FederationSpaces.rules, .init(exactly: rule.fields)))
     }
 
     /// Forgets a person who is gone, with everything that they did here.
     package func forget(_ id: String) async throws {
         let found = try await database.readAll(RemotePerson.template(id: id), from: FederationSpaces.people)
         for person in found.compactMap({ RemotePerson($0.tuple.fields) }) {
-            let own = TemplateField.literal(.string(person.name))
-            func any(_ count: Int) -> [TemplateField] { Array(repeating: .any, count: count) }
-            // Deleted posts have one more field.
-            for arity in 5...6 { try await database.takeAll(Template([own] + any(arity - 1)), BlogSpaces.limited) }
-            for (space, arities) in Fact.arities {
-                for arity in arities { try await database.takeAll(Template([.any, own] + any(arity - 2)), space) }
-            }
-            // No local user can follow them any more, either.
-            let follow = TemplateField.literal(.string("follow"))
-            try await database.takeAll(Template([follow, .any, own]), BlogSpaces.relations)
-            for ends in [[own, .any], [.any, own]] as [[TemplateField]] {
-                try await database.takeAll(Template(ends + [.any, follow]), FederationSpaces.people)
-            }
+            try await deleteData(of: AccountName(person.name))
             try await database.takeAll(RemotePerson.template(id: id), FederationSpaces.people)
         }
+    }
+
+    /// Deletes the posts, likes and follows of a remote account.
+    func deleteData(of name: AccountName) async throws {
+        let own = TemplateField.literal(.name(name))
+        func any(_ count: Int) -> [TemplateField] { Array(repeating: .any, count: count) }
+        for stored in try await database.readAll(Template([own] + any(4)), from: BlogSpaces.limited) {
+            guard let post = Post(stored, in: BlogSpaces.limited) else { continue }
+            try await database.take(
+                database.facts(about: post.id.rawValue).filter { $0.stored.tuple.fields[1].name != name })
+        }
+        // Deleted posts have one more field.
+        var templates = (5...6).map { (Template([own] + any($0 - 1)), BlogSpaces.limited) }
+        for (space, arities) in Fact.arities {
+            templates += arities.map { (Template([.any, own] + any($0 - 2)), space) }
+        }
+        let follow = TemplateField.literal(.string("follow"))
+        templates += [
+            (Template([follow, .any, own]), BlogSpaces.relations),
+            (Template([own, .any, .any, follow]), FederationSpaces.people),
+            (Template([.any, own, .any, follow]), FederationSpaces.people),
+        ]
+        for (template, space) in templates { try await database.takeAll(template, space) }
     }
 
     /// Runs a transaction of the server, and waits until this server's index has its effects. They are not federated.

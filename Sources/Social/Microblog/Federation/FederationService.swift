@@ -19,7 +19,7 @@ package struct FederationService: BlogService {
 
     /// The state of federation for a server in this place.
     func state(in place: FederationPlace) -> FederationState {
-        guard let (id, setting) = index.read({ $0.federation.setting }), let site = SiteAddress(setting.address) else {
+        guard let (id, setting) = index.read({ $0.federation.setting }), let site = setting.site else {
             // Other instances would take a wrong "off" as permanent.
             return index.isComplete ? .off : .paused(.starting)
         }
@@ -79,6 +79,8 @@ final class FederationMemory: Sendable {
 
     private let lastKey = Mutex<(sealed: [UInt8], key: SigningKey)?>(nil)
     private let currentFinder = Mutex(WeakFinder())
+    /// The remote posts that were within a quota at the last sweep.
+    let keptPosts = Mutex((count: 0, bytes: 0))
     /// The searches of local users.
     let searches = Mutex(RecentRequests())
     /// The profiles and threads that were fetched. There may be too many to remember, and people must still be able to search.

@@ -16,6 +16,8 @@ package struct FederationSetting: Equatable, Sendable {
     /// The site's address, such as `https://blog.example`. It can never change, because other instances know local
     /// users by it.
     package var address: String
+    /// The domain in the handles of local users, if it is not the host of the address. It can never change, either.
+    package var accountDomain: String?
     /// The cluster that is the real site. Nil until a server has added its own, after an admin turned federation on. A restored copy has another
     /// cluster, and sends nothing until an admin turns federation on there, too.
     package var cluster: String?
@@ -32,6 +34,8 @@ package struct FederationSetting: Equatable, Sendable {
     /// Whether everybody may know which instances are blocked or limited.
     package var publishesRules = false
 
+    package var site: SiteAddress? { SiteAddress(address, accountDomain: accountDomain) }
+
     private static let kind = "federation"
     static let template = Template([.literal(.string(kind)), .type(.map)])
 
@@ -46,6 +50,7 @@ package struct FederationSetting: Equatable, Sendable {
         self.init(state, at: address, cluster: entries["cluster"]?.text)
         (isOnlyForAllowed, wantsSignatures) = (entries["allowed"] == .bool(true), entries["signed"] == .bool(true))
         publishesRules = entries["published"] == .bool(true)
+        accountDomain = entries["domain"]?.text
     }
 
     /// Whether this setting came into a cluster with the data of another one.
@@ -57,7 +62,7 @@ package struct FederationSetting: Equatable, Sendable {
             .map([
                 "state": .string(state.rawValue), "address": .string(address), "cluster": cluster.map { .string($0) },
                 "allowed": isOnlyForAllowed ? .bool(true) : nil, "signed": wantsSignatures ? .bool(true) : nil,
-                "published": publishesRules ? .bool(true) : nil,
+                "published": publishesRules ? .bool(true) : nil, "domain": accountDomain.map { .string($0) },
             ]),
         ]
     }

@@ -53,7 +53,15 @@ struct HostRules: Sendable {
 
     /// Whether a rule blocks the actor. Actors whose instance is merely missing from the allowlist are not forgotten:
     /// an admin who restricts federation to the list may soon undo that.
-    func blocks(_ person: RemotePerson) -> Bool { blocks(person.host) || blocks(person.name.lowercased()) }
+    func blocks(_ person: RemotePerson) -> Bool { block(of: person) != nil }
+
+    /// The rule that blocks the actor.
+    func block(of person: RemotePerson) -> StoredRule? {
+        guard !all.isEmpty else { return nil }
+        let handle = person.handle.lowercased()
+        let rules = [rule(for: person.host), rule(for: Self.domain(of: handle)), all[handle]?.rule]
+        return rules.compactMap { $0 }.first { $0.kind == .block }.flatMap { all[$0.host.lowercased()] }
+    }
 
     /// Whether an instance is on the allowlist.
     /// - Parameter name: as for `blocks`.
@@ -108,17 +116,18 @@ extension FederationIndex {
     /// The rules for a remote user: their own, and those for the hosts in their name and in their id.
     private func rules(for name: AccountName) -> [HostRule] {
         guard name.isRemote else { return [] }
-        let text = name.text.lowercased()
+        let text = handle(of: name).text.lowercased()
         return [
             rules.all[text]?.rule, rules.rule(for: HostRules.domain(of: text)),
             people[name]?.account.remote.flatMap { rules.rule(for: $0.host) },
         ].compactMap { $0 }
     }
 
-    /// The account without pictures, if a rule refuses them.
+    /// The account as people see it: suspended, or without pictures if a rule refuses them.
     func shown(_ account: Account?) -> Account? {
-        guard rules.closedPictures > 0, var account, refusesPictures(of: account.name) else { return account }
-        account.hideRemotePictures()
+        guard var account else { return nil }
+        if isSuspended(account.name) { account.standing = .suspended }
+        if account.standing == .suspended || refusesPictures(of: account.name) { account.hideRemotePictures() }
         return account
     }
 }

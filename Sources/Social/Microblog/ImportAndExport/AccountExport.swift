@@ -54,6 +54,9 @@ package struct AccountExport: Equatable, Sendable {
         package init(id: String, user: AccountName) { (self.id, self.user) = (id, user) }
     }
 
+    /// The domain in the handles of the site that made the export; nil if that site never federated. Names without a
+    /// domain belong to its users.
+    package var site: String?
     package var profile = Profile()
     /// The avatar and header, by their paths within an archive.
     package var avatar: String?

@@ -1,3 +1,4 @@
+import Federation
 import TupleSpace
 
 extension Microblog {
@@ -55,6 +56,10 @@ extension Microblog {
                 }
                 return post
             }
+        }
+        index.read { state in
+            export.site = state.federation.site?.accountDomain
+            export.mapNames(state.federation.handle)
         }
         return export
     }

@@ -1,3 +1,4 @@
+import Federation
 import Localization
 import TupleSpace
 
@@ -29,7 +30,11 @@ extension Microblog {
         _ export: AccountExport, from archive: (any ImportedPictures)?, as user: SignedInUser,
         progress: @Sendable (Int, Int) -> Void
     ) async throws -> AccountImport {
-        let known = try await self.export(of: user)
+        var (export, known) = (export, try await self.export(of: user))
+        if let site = export.site, federation.ownAddress?.owns(site) != true {
+            // A local user with the same name is somebody else.
+            export.mapNames { $0.isRemote ? $0 : AccountName("\($0.plain)@\(site)") }
+        }
         let here =
             known.posts.compactMap { post in UInt64(post.id).map { (id: TupleID($0), message: post.message) } }
             + formerMessages(of: user.name)
@@ -37,6 +42,11 @@ extension Microblog {
         var result = AccountImport(knownPosts: plan.knownPosts, leftOut: plan.leftOut)
         let ids = Set(here.map(\.id))
         await federation.find(people: export.following + export.muted + export.blocked)
+        func key(_ name: AccountName) -> AccountName {
+            index.read { $0.federation.account(handle: name.plain)?.name } ?? name
+        }
+        export.mapNames(key)
+        known.mapNames(key)
         let marks = newMarks(export, known, of: user.name, &result.leftOut)
         if let archive {
             // Refuse the import now if the quota or the free space is too small. Posts without their pictures would not
@@ -213,7 +223,14 @@ extension Microblog {
             var there = Set(there)
             for name in names {
                 guard let account = accounts.account(named: federation.localName(of: name.plain) ?? name.plain) else {
-                    if name.isRemote {
+                    if relation == .block, let site = federation.ownAddress,
+                        case .name(let handle)? = RemoteAddress(name.plain.text, at: site)
+                    {
+                        // The instance may be down. The block holds for the first actor who arrives with this handle.
+                        if there.insert(AccountName(handle)).inserted {
+                            marks.append(.relation(.block, AccountName(handle), nil))
+                        }
+                    } else if name.isRemote {
                         leftOut.add("People on other instances who were not found", name.text)
                     } else {
                         leftOut.add("People who have no account here", name.text)

@@ -11,6 +11,8 @@ struct AccountTable: Sendable {
     /// By the digest of the session's token.
     private(set) var sessions: [TokenDigest: SessionRecord] = [:]
 
+    private(set) var suspended: Set<AccountName> = []
+
     subscript(key: String) -> Account? { byKey[key] }
     var values: Dictionary<String, Account>.Values { byKey.values }
     var count: Int { byKey.count }
@@ -20,7 +22,7 @@ struct AccountTable: Sendable {
     mutating func change(account stored: StoredTuple, isPresent: Bool) -> Account? {
         guard isPresent else {
             guard let key = keysByID.removeValue(forKey: stored.id.rawValue) else { return nil }
-            byKey[key] = nil
+            if let account = byKey.removeValue(forKey: key) { suspended.remove(account.name) }
             deleted[key] = nil
             return nil
         }
@@ -30,6 +32,7 @@ struct AccountTable: Sendable {
         keysByID[account.id.rawValue] = key
         byKey[key] = isDeleted ? nil : account
         deleted[key] = isDeleted ? account : nil
+        if account.standing == .suspended { suspended.insert(account.name) } else { suspended.remove(account.name) }
         return account
     }
 

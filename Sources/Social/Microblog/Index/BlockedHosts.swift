@@ -11,10 +11,11 @@ struct BlockedHosts: Sendable {
     var hosts: [String] { records.sorted { $0.value.newest ?? 0 > $1.value.newest ?? 0 }.map(\.key) }
 
     /// Whether the person has their account at one of these instances.
-    func contain(_ name: AccountName) -> Bool {
+    func contain(_ name: AccountName, _ federation: FederationIndex) -> Bool {
         // Nearly nobody blocks instances, and each post on a timeline is checked.
         guard !records.isEmpty, let host = name.host else { return false }
         return records[host.lowercased()] != nil
+            || federation.handle(of: name).host.map { records[$0.lowercased()] != nil } == true
     }
 
     mutating func change(_ host: String, _ id: UInt64, isPresent: Bool) {

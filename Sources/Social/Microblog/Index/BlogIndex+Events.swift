@@ -26,7 +26,9 @@ extension BlogIndex.State {
     }
 
     mutating func change(account stored: StoredTuple, isPresent: Bool) {
+        let suspended = accounts.suspended.count
         guard let account = accounts.change(account: stored, isPresent: isPresent) else { return }
+        if accounts.suspended.count != suspended { knownConversations.forgetAll() }
         // Moderators also see the posts of users who block them.
         knownConversations.forget([account.name])
         notifyOfOpenReports(account)
@@ -39,7 +41,9 @@ extension BlogIndex.State {
         requests.forget(oldTuple: id)
         if let old {
             switch old {
-            case .boost(let name, let post, _): gone = .removed(event.tuple.id, by: name, readers: readers(of: post))
+            case .boost(let name, let post, _):
+                let readers = isClosedBoost(of: post, by: name) ? Set((followers[name] ?? [:]).keys) : readers(of: post)
+                gone = .removed(event.tuple.id, by: name, readers: readers)
             // Apps must reload their filters after a deletion, too.
             case .record(let record) where record.kind == .filter: gone = .fact(old, id: event.tuple.id)
             // Apps show the quoted post again.
@@ -86,10 +90,9 @@ extension BlogIndex.State {
     /// Applies a tuple about remote users or instances.
     private mutating func change(remote event: Event, isPresent: Bool) {
         let (id, fields) = (event.tuple.id.rawValue, event.tuple.tuple.fields)
+        let hidden = federation.suspensions.hidden.count
         federation.change(event.space, event.tuple, isPresent: isPresent, settings.secret)
-        if event.kind == .expire, let person = RemotePerson(fields), hasPosts(by: AccountName(person.name)) {
-            federation.miss(person)
-        }
+        if federation.suspensions.hidden.count != hidden { knownConversations.forgetAll() }
         if event.space == FederationSpaces.people { decide(byRemoteTuple: fields, id, isPresent: isPresent) }
     }
 }

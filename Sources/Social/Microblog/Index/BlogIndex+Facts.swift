@@ -131,6 +131,9 @@ extension BlogIndex.State {
         case .record(let record):
             people[number(of: record.by)].records[record.kind, default: [:]][id] = isPresent ? record : nil
             attend(record, id, isPresent: isPresent)
+            if record.kind == .closedBoost, record.by.isRemote, let post = record.values[0].id {
+                federation.closedBoosts.set(record.by, in: post, isPresent: isPresent)
+            }
             if let vote = Vote(record, id: id) { polls.change(vote, isPresent: isPresent) }
             if let later = ScheduledPost(record, id: TupleID(id)) { schedule(later, isPresent: isPresent) }
             arrange(record, id, isPresent: isPresent)

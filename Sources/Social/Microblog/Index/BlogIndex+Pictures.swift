@@ -49,7 +49,6 @@ extension BlogIndex.State {
 
     /// An image with its address, for a reader who may see it. For others than the owner, it works as long as a post shows the image.
     func shown(_ image: AttachedPicture, of owner: AccountName, for reader: AccountName?) -> ShownPicture {
-        if let proxied = image.proxied(of: owner, settings.secret) { return proxied }
         let id = image.id.rawValue
         let isForAll = isShown(picture: id, of: owner, to: nil)
         return shown(

@@ -44,9 +44,38 @@ extension BlogIndex.State {
             if isBlocked(author, reader, readerContext.person) { return false }
             if let booster, isBlocked(booster, reader, readerContext.person) { return false }
         }
+        if let booster, !seesBoost(of: post, by: booster, readerContext) { return false }
         if author == readerContext.person { return true }
+        if hasSuspensions, isSuspended(author, for: readerContext) { return false }
         if readerContext.closed.contains(place.topic) { return false }
         return place.topic != PostTable.noTopic || mayRead(post, by: author, readerContext)
+    }
+
+    /// Moderators still read the posts of suspended local users, to decide about them.
+    private func isSuspended(_ person: Int, for readerContext: ReaderContext) -> Bool {
+        let name = people[person].name
+        guard isSuspended(name) else { return false }
+        return name.isRemote || readerContext.reader.map { author($0).role < .moderator } ?? true
+    }
+
+    private func seesBoost(of post: UInt64, by booster: Int, _ readerContext: ReaderContext) -> Bool {
+        if hasSuspensions, isSuspended(booster, for: readerContext) { return false }
+        guard isClosedBoost(of: post, by: people[booster].name) else { return true }
+        return readerContext.person.map { people[$0].following[people[booster].name] != nil } ?? false
+    }
+
+    /// Whether somebody boosted a post for their followers only.
+    func isClosedBoost(of post: UInt64, by name: AccountName) -> Bool {
+        federation.closedBoosts[post]?.contains(name) ?? false
+    }
+
+    /// Whether the author of a post blocks the author of a reply. Then nobody sees the reply below that post.
+    func isUnwelcome(_ reply: UInt64, below post: UInt64) -> Bool {
+        guard let place = posts[post].map({ Int($0.author) }),
+            !people[place].blocked.isEmpty || !people[place].blockedHosts.isEmpty,
+            let name = author(ofPost: reply)
+        else { return false }
+        return people[place].blocked[name] != nil || people[place].blockedHosts.contain(name, federation)
     }
 
     /// Whether the index has a post or boost with this id.
@@ -105,10 +134,10 @@ extension BlogIndex.State {
 
     /// Whether a remote post is below a local one. Visitors who are not signed in see no other remote posts: this site
     /// does not publish what remote users say to each other.
-    private func isInLocalThread(_ post: UInt64) -> Bool {
+    func isInLocalThread(_ post: UInt64) -> Bool {
         var place = post
         for _ in 0..<Self.longestRemoteWalk {
-            guard let parent = parent(of: place) else { return false }
+            guard let parent = parent(of: place), !isUnwelcome(place, below: parent.post) else { return false }
             if !parent.author.isRemote { return true }
             guard parent.post < place else { return false }
             place = parent.post
@@ -128,7 +157,7 @@ extension BlogIndex.State {
         guard other != person else { return false }
         if let person, people[person].blocked[people[other].name] != nil { return true }
         if let person, !people[person].blockedHosts.isEmpty,
-            people[person].blockedHosts.contain(people[other].name)
+            people[person].blockedHosts.contain(people[other].name, federation)
         {
             return true
         }
@@ -177,11 +206,13 @@ extension BlogIndex.State {
     func isSeen(by reader: AccountName?, withBlocked: Bool = false) -> (AccountName) -> Bool {
         let person = reader.flatMap { numbers[$0] }.map(Int.init)
         return { name in
-            guard account(name) != nil else { return false }
+            guard account(name) != nil, !federation.isSuspended(name) else { return false }
             guard let reader else { return true }
             guard let other = numbers[name] else {
                 return withBlocked
-                    || person.map { people[$0].blocked[name] == nil && !people[$0].blockedHosts.contain(name) } ?? true
+                    || person.map {
+                        people[$0].blocked[name] == nil && !people[$0].blockedHosts.contain(name, federation)
+                    } ?? true
             }
             return !isBlocked(Int(other), reader, withBlocked ? nil : person)
         }
@@ -221,11 +252,13 @@ extension BlogIndex.State {
     /// The number of replies that everybody may read.
     func answerCount(of post: UInt64) -> Int {
         let all = marks.count(.answer, on: post)
-        guard all > 0, !limited.isEmpty || !topicRights.isEmpty else { return all }
+        guard all > 0 else { return 0 }
+        let hasBlocks = posts[post].map { !people[Int($0.author)].blocked.isEmpty } ?? false
+        guard !limited.isEmpty || !topicRights.isEmpty || hasSuspensions || hasBlocks else { return all }
         let everybody = everybody
         var (count, rest) = (0, Self.countedAnswers)
         marks.forEachAnswer(to: post, newestFirst: true) { reply in
-            if canRead(reply, everybody) { count += 1 }
+            if canRead(reply, everybody), !isUnwelcome(reply, below: post) { count += 1 }
             rest -= 1
             return rest > 0
         }
@@ -254,6 +287,7 @@ extension BlogIndex.State {
         guard let place = posts[post] else { return [] }
         if isForAll(post) { return nil }
         let author = people[Int(place.author)].name
+        if isSuspended(author) { return [author] }
         var readers: Set<AccountName>?
         if let limited = limited[post], limited.visibility.isClosed {
             readers = limited.audience

@@ -65,7 +65,7 @@ extension BlogIndex.State {
     }
 
     private func isAnswer(_ reply: UInt64, to post: UInt64) -> Bool {
-        reply > post && parent(of: reply)?.post == post
+        reply > post && parent(of: reply)?.post == post && !isUnwelcome(reply, below: post)
     }
 
     // MARK: - Pages
@@ -194,7 +194,9 @@ extension BlogIndex.State {
         _ post: UInt64, _ answer: UInt64, _ known: inout [UInt64: Bool], _ steps: inout Int
     ) -> Bool {
         var (path, place) = ([UInt64](), answer)
-        while known[place] == nil, place > post, steps > 0, let parent = parent(of: place)?.post, parent < place {
+        while known[place] == nil, place > post, steps > 0, let parent = parent(of: place)?.post, parent < place,
+            !isUnwelcome(place, below: parent)
+        {
             path.append(place)
             (place, steps) = (parent, steps - 1)
         }

@@ -63,7 +63,17 @@ extension BlogIndex.State {
             // This instance does not know the parent's author yet.
             return false
         }
-        return !isHidden(id, from: person)
+        return !isHidden(id, from: person) && !mentionsBlocked(id, by: person)
+    }
+
+    /// Whether somebody else's post mentions a user whom the reader blocks.
+    private func mentionsBlocked(_ id: UInt64, by reader: BlogIndex.Person) -> Bool {
+        guard !reader.blocked.isEmpty, publisher(of: id) != reader.name else { return false }
+        let post = boosts[id]?.post ?? id
+        let remote = (federation.mentions[post] ?? []).map { federation.account(handle: $0)?.name ?? $0 }
+        return (mentions(of: post) + remote + Array(limited.audiences[post] ?? [])).contains {
+            reader.blocked[$0] != nil
+        }
     }
 
     /// The tests that are the same for all posts on a user's home timeline.

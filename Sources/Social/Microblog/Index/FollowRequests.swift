@@ -20,6 +20,8 @@ struct FollowRequests: Sendable {
     fileprivate(set) var asked: [AccountName: Set<AccountName>] = [:]
     /// By person, the records that say that follows must wait. The oldest one counts.
     private var approving: [AccountName: IDList] = [:]
+    /// The records that say that one follow must wait: see `PersonalRecord.Kind.heldFollower`.
+    fileprivate var held: [Pair: UInt64] = [:]
     /// The tuples by which the followed person agreed.
     private var agreements: [Pair: IDList] = [:]
     /// The records of people who no longer approve followers, by tuple id: see `PersonalRecord.Kind.acceptingFollowers`.
@@ -35,11 +37,10 @@ struct FollowRequests: Sendable {
     func approves(_ name: AccountName) -> Bool { !approving.isEmpty && approving[name] != nil }
 
     /// The id above which follows must wait for approval; nil if none must.
-    private func start(of name: AccountName) -> UInt64? {
-        guard !approving.isEmpty else { return nil }
-        var oldest: UInt64?
-        approving[name]?.forEach(newestFirst: false) { id in
-            oldest = id
+    private func start(of pair: Pair) -> UInt64? {
+        var oldest = held[pair]
+        approving[pair.followed]?.forEach(newestFirst: false) { id in
+            oldest = min(id, oldest ?? id)
             return false
         }
         return oldest
@@ -48,14 +49,14 @@ struct FollowRequests: Sendable {
     /// A follow counts if its id is below this one.
     fileprivate func limit(_ pair: Pair) -> UInt64 {
         if knowsOthers, pair.followed.isRemote { return agreements[pair]?.newest ?? 0 }
-        guard let start = start(of: pair.followed) else { return .max }
+        guard let start = start(of: pair) else { return .max }
         return max(start, agreements[pair]?.newest ?? 0)
     }
 
     /// The id of the tuple since which a follow counts.
     /// - Parameter follow: the id of the follow.
     fileprivate func beginning(_ pair: Pair, _ follow: UInt64) -> UInt64 {
-        guard let start = start(of: pair.followed), follow > start else { return follow }
+        guard let start = start(of: pair), follow > start else { return follow }
         var agreement: UInt64?
         agreements[pair]?.forEach(above: follow, newestFirst: false) { id in
             agreement = id
@@ -188,6 +189,10 @@ extension BlogIndex.State {
         case .approvedFollower:
             guard record.values.count == 1, let follower = record.values[0].name else { return }
             requests.agree(.init(follower, record.by), id, isPresent: isPresent)
+            settle(.init(follower, record.by))
+        case .heldFollower:
+            guard let follower = record.values[0].name else { return }
+            requests.held.set(.init(follower, record.by), id, isPresent: isPresent)
             settle(.init(follower, record.by))
         case .acceptingFollowers: requests.accepting[id] = isPresent ? record : nil
         case .successor:

@@ -31,6 +31,6 @@ final class KnownConversations: Sendable {
         }
     }
 
-    /// Drops all news, because other people may read a topic now.
+    /// Drops all news, because other people may read a topic now, or a suspension has begun or ended.
     func forgetAll() { entries.withLock { $0.removeAll() } }
 }

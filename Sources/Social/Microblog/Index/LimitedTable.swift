@@ -15,7 +15,7 @@ struct LimitedTable: Sendable {
     private var topics = SharedValues<String>()
     private var details = SharedValues<PostDetails>()
     /// Posts without an audience have no entry.
-    private var audiences: [UInt64: Set<AccountName>] = [:]
+    private(set) var audiences: [UInt64: Set<AccountName>] = [:]
 
     var isEmpty: Bool { rows.isEmpty }
 

@@ -20,6 +20,9 @@ extension BlogIndex {
             case poll
             /// Somebody reported something. This kind is for moderators.
             case report = "admin.report"
+            /// See `FederationNotice`.
+            case severed = "severed_relationships"
+            case undelivered
 
             /// Kinds that apps show as one entry if many people do the same thing.
             package static let grouped: Set<Kind> = [.favourite, .boost, .follow]

@@ -91,7 +91,7 @@ extension InboxService {
             let others = state.openReports.values.count { $0.reporter.reportingServer != nil }
             return (
                 state.federation.refusesReports(from: sender) || others >= BlogLimits.remoteReports,
-                people.filter(state.isLocal)
+                people.filter { state.isLocal($0) || $0.isRemote && posts[$0] != nil }
             )
         }
         guard !isIgnored else { return false }
@@ -132,6 +132,6 @@ extension BlogIndex.State {
         guard mayBeFederated(post), let limited = limited[post] else { return false }
         func isPresent(_ name: AccountName) -> Bool { federation.account(named: name)?.remote?.host == host }
         return limited.audience.contains(where: isPresent)
-            || limited.visibility == .private && (federation.followers[author] ?? [:]).keys.contains(where: isPresent)
+            || sharedPosts.contains(post) && (federation.followers[author] ?? [:]).keys.contains(where: isPresent)
     }
 }

@@ -79,7 +79,10 @@ extension BlogIndex.State {
     func status(_ copy: ReportedPost) -> ReportedStatus {
         var status = status(copy.post, for: nil)
         if case .post(var content) = status.content {
-            content.pictures = content.details.images.map { shown($0, inReportedPostOf: copy.post.user) }
+            content.pictures = content.details.images.map {
+                $0.proxied(in: copy.tuple, of: copy.post.user, settings.secret)
+                    ?? shown($0, inReportedPostOf: copy.post.user)
+            }
             status.content = .post(content)
         }
         let id = copy.post.id.rawValue

@@ -1,3 +1,4 @@
+import Federation
 import TupleSpace
 
 /// A user's policy for notifications from strangers, in Mastodon's terms: `(map)` from `People` to `Action`, without those that are accepted.
@@ -65,8 +66,8 @@ extension BlogIndex.State {
         if follow.map({ time < $0 + Self.newFollower }) ?? true { about.append(.notFollowers) }
         if person.following[from.name] == nil {
             about.append(.notFollowing)
-            // The age of a remote account is unknown.
-            if from.remote == nil, time < clock.time(of: from.id) + Self.newAccount { about.append(.newAccounts) }
+            let created = from.remote == nil ? clock.time(of: from.id) : from.remote?.created
+            if let created, time < created + Self.newAccount { about.append(.newAccounts) }
             if let post = notification.post, notification.kind == .mention, limited[post]?.visibility == .direct,
                 claims(of: post)?.parent?.author != person.name
             {

@@ -30,8 +30,14 @@ extension PictureService {
     // MARK: - Who may see a picture
 
     /// A picture as a page or a client shows it.
-    package func shown(_ image: AttachedPicture, of owner: AccountName, for reader: AccountName?) -> ShownPicture {
-        index.read { $0.shown(image, of: owner, for: reader) }
+    /// - Parameter post: the post that shows the picture. Remote pictures have an address only within their post.
+    package func shown(
+        _ image: AttachedPicture, of owner: AccountName, in post: TupleID? = nil, for reader: AccountName?
+    ) -> ShownPicture {
+        index.read { state in
+            post.flatMap { image.proxied(in: $0, of: owner, state.settings.secret) }
+                ?? state.shown(image, of: owner, for: reader)
+        }
     }
 
     package func descriptions(ofProfile account: Account) -> ProfileDescriptions {

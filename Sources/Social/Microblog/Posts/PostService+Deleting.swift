@@ -43,7 +43,7 @@ extension PostService {
             // Otherwise, the post would be fetched again with its thread.
             if let uri = post.limited?.remote?.uri {
                 steps += InboxService.steps(
-                    toMarkDeleted: uri, for: FederationLimits.markedPostMilliseconds)
+                    toMarkDeleted: uri, for: FederationLimits.moderatedPostMilliseconds)
             }
         }
         let details = index.read { $0.details(of: id.rawValue) } ?? PostDetails()

@@ -1,4 +1,3 @@
-import Federation
 import Localization
 import TupleSpace
 
@@ -16,17 +15,33 @@ extension PostService {
         guard mark != .boost || !isSet || !post.visibility.isClosed else {
             throw BlogError(.notAllowed, "This post is not for everybody, so nobody can boost it.")
         }
-        let fact: Fact =
-            switch mark {
-            case .favourite: .favourite(by: user.name, post: id.rawValue, author: post.user)
-            case .boost: .boost(by: user.name, post: id.rawValue, author: post.user)
-            case .bookmark: .bookmark(by: user.name, post: id.rawValue)
-            }
-        // The like, boost or bookmark of a remote post expires after the post does.
-        if isSet { await database.keep(id, withThread: false) }
-        let lease =
-            post.limited?.remote == nil
-            ? Timeout.forever : .milliseconds(FederationLimits.markedPostMilliseconds)
-        return try await database.set(fact, isSet, as: user, lease: lease)
+        return try await database.set(mark.fact(by: user.name, on: id, of: post.user), isSet, as: user)
+    }
+
+    /// Takes back the user's mark on a post that the user can no longer read, for example after a block.
+    /// - Returns: the post without its content; nil if the user can read it, or has not marked it.
+    package func unmark(hidden id: TupleID, _ mark: Mark, as user: SignedInUser) async throws -> Status? {
+        let (post, author) = index.read { state in
+            let post = state.boosts[id.rawValue]?.post ?? id.rawValue
+            return (
+                TupleID(post),
+                state.canRead(post, user.name) ? nil : state.author(ofPost: post).map { state.author($0) }
+            )
+        }
+        guard let author else { return nil }
+        let fact = mark.fact(by: user.name, on: post, of: author.name)
+        guard try await !database.readAll(fact.template, from: fact.space).isEmpty else { return nil }
+        try await database.set(fact, false, as: user)
+        return Status(id: post, account: author, content: .post(PostContent(topic: "", message: "")))
+    }
+}
+
+extension Mark {
+    fileprivate func fact(by name: AccountName, on post: TupleID, of author: AccountName) -> Fact {
+        switch self {
+        case .favourite: .favourite(by: name, post: post.rawValue, author: author)
+        case .boost: .boost(by: name, post: post.rawValue, author: author)
+        case .bookmark: .bookmark(by: name, post: post.rawValue)
+        }
     }
 }

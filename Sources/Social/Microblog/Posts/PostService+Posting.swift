@@ -17,6 +17,8 @@ extension PostService {
         _ draft: Draft, as user: SignedInUser, key: IdempotencyKey? = nil,
         authorizedBy guarded: Transaction.Guard? = nil
     ) async throws -> Status {
+        // Nobody waits for a scheduled post. Its author is notified if it cannot be delivered.
+        if draft.written == nil, guarded == nil { try await federation.check(recipientsOf: draft, by: user) }
         var (post, parent, draft) = try await prepare(draft, as: user)
         if let quoted = draft.quoted { try await confirmQuote(of: quoted.post, by: user) }
         let images = draft.details.images.map(\.id)
@@ -24,7 +26,6 @@ extension PostService {
         post.id = try await pictures.holding(guarded == nil ? images : [], of: user) { [post, draft] in
             try await write(post, draft, answering: parent, as: user, key: key, authorizedBy: guarded)
         }
-        if let parent { await database.keep(parent.id) }
         // If the app sent the post twice, it also uploaded the pictures twice. Drop the second copies.
         if !images.isEmpty, let shown = index.read({ $0.details(of: post.id.rawValue)?.images }) {
             let others = images.filter { image in !shown.contains { $0.id == image } }
@@ -70,9 +71,8 @@ extension PostService {
         return (post, parent, draft)
     }
 
-    /// Whether a reply for the user's followers must be a direct one. Followers-only posts stay on this instance if
-    /// their author does not approve followers. So a remote user would never get the reply. Apps choose this visibility
-    /// for replies to followers-only posts.
+    /// Whether a reply for the user's followers must be a direct one. Followers-only posts reach no remote followers if
+    /// their author does not approve followers. Apps choose this visibility for replies to followers-only posts.
     private func isOnlyForItsAuthor(answerTo parent: Post, by user: SignedInUser) -> Bool {
         parent.user.isRemote && parent.visibility.isClosed
             && index.read { $0.federation.isOn && !$0.requests.approves(user.name) }
@@ -164,11 +164,11 @@ extension PostService {
                 case .mention(let name): return state.accounts[AccountName(name).key]?.name
                 case .handle(let name, let host):
                     guard state.federation.isOn else { return nil }
-                    if host.lowercased() == state.federation.site?.host {
+                    if state.federation.site?.owns(host) == true {
                         return state.accounts[AccountName(name).key]?.name
                     }
                     let name = AccountName("\(name)@\(host)")
-                    return state.federation.account(named: name)?.name ?? name
+                    return state.federation.account(handle: name)?.name ?? name
                 case .text, .hashtag, .link: return nil
                 }
             }

@@ -3,6 +3,7 @@ package struct PostService: BlogService {
     let database: BlogDatabase
     let pictures: PictureService
     let timelines: TimelineService
+    let federation: FederationService
     /// How long somebody can undo the deletion of a post.
     let undoMilliseconds: UInt64
 }

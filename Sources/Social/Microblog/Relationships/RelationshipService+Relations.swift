@@ -41,7 +41,8 @@ extension RelationshipService {
         let (isBlocked, successor) = index.read { state in
             let own = state.person(user.name)
             return (
-                state.person(name)?.blocked[user.name] != nil || own?.blockedHosts.contain(name) ?? false,
+                state.federation.isSuspended(name) || state.person(name)?.blocked[user.name] != nil
+                    || own?.blockedHosts.contain(name, state.federation) ?? false,
                 state.successor(of: name)
             )
         }
@@ -89,7 +90,6 @@ extension RelationshipService {
             // The user follows them already, or this server has just forgotten them.
             guard found.tuple != nil else { throw BlogError.noAccount }
         }
-        try await database.keep(person)
     }
 
     /// Ends a follow, or the request for it.
@@ -136,7 +136,7 @@ extension RelationshipService {
             return Relationship(
                 isFollowing: isFollowing, isFollowedBy: state.followers[name]?[other] != nil,
                 hasAsked: state.hasAsked(name, toFollow: other), isAsked: state.hasAsked(other, toFollow: name),
-                isBlockingHost: own?.blockedHosts.contain(other) ?? false,
+                isBlockingHost: own?.blockedHosts.contain(other, state.federation) ?? false,
                 isMuting: own?.muted[other] != nil, isBlocking: own?.blocked[other] != nil,
                 isBlockedBy: theirs?.blocked[name] != nil, isEndorsed: isFollowing && personal?.endorsed[other] != nil,
                 followOptions: personal?.followOptions[other]?.followOptions ?? FollowOptions(),

@@ -79,7 +79,7 @@ extension RelationshipService {
         guard isName, host.utf8.count <= 255 else {
             throw BlogError(.invalid, "Enter the name of an instance, such as b.example.")
         }
-        if index.read({ $0.federation.site?.host }) == host { throw BlogError(.invalid, "This is your own site.") }
+        if index.read(\.federation.site)?.owns(host) == true { throw BlogError(.invalid, "This is your own site.") }
         let known = hosts(blockedBy: user.name)
         guard known.count < BlogLimits.blockedHosts || known.contains(host) else {
             throw BlogError(.tooMany, "You already block \(BlogLimits.blockedHosts) instances, the most you can.")

@@ -1,3 +1,4 @@
+import Federation
 import ByteCoding
 import Sodium
 import TupleSpace
@@ -24,6 +25,12 @@ struct LatestState: Equatable, Sendable {
     /// In ascending order.
     var posts: [UInt64] = []
     var lastBackup: Backup?
+    /// The tuples by which people block or mute each other, or block an instance.
+    var blocks: [[Value]] = []
+    /// The rules that block or limit an instance or a remote actor.
+    var rules: [HostRule] = []
+    /// The remote actors whom these blocks and rules name.
+    var actors: [RemotePerson] = []
 
     /// Finds the tuples for `passwords`.
     static let passwordTemplate = Template([.any, .literal(.string("scrypt"))] + Array(repeating: .any, count: 5))
@@ -53,6 +60,9 @@ struct LatestState: Equatable, Sendable {
         for (key, reason) in reasons { add(["reason", key, reason].map { .string($0) }) }
         for fields in passwords.values { add([.string("password")] + fields) }
         for token in tokens { add([.string("token"), .string(token.text)]) }
+        for fields in blocks { add([.string("block")] + fields) }
+        for rule in rules { add([.string("rule")] + rule.fields) }
+        for actor in actors { add([.string("actor")] + actor.fields) }
         if let lastBackup { add(lastBackup.fields) }
         var last: UInt64 = 0
         for start in stride(from: 0, to: posts.count, by: Self.postsPerTuple) {
@@ -116,6 +126,9 @@ struct LatestState: Equatable, Sendable {
         case ("token", 2):
             guard let digest = fields[1].text.flatMap({ TokenDigest($0) }) else { return false }
             tokens.insert(digest)
+        case ("block", 4): blocks.append(Array(fields[1...]))
+        case ("rule", 4): if let rule = HostRule(Array(fields[1...])) { rules.append(rule) }
+        case ("actor", 4): if let actor = RemotePerson(Array(fields[1...])) { actors.append(actor) }
         case ("backup", 2): lastBackup = Backup(fields)
         case ("posts", 2):
             var last = posts.last ?? 0

@@ -1,4 +1,3 @@
-import InputFiles
 import TupleSpace
 
 /// Keeps what a later restore must know, and finishes a restore: people stay signed in, and admins learn what the restore undid.
@@ -12,67 +11,7 @@ package struct RestoreService: BlogService {
     let data: String?
     /// Nil if this server did not begin with the data of another cluster.
     let restored: RestoredData?
-
-    // MARK: - Before a restore
-
-    /// The path of the latest state of a server with this data directory.
-    package static func latestStateFile(inData data: String) -> String { "\(data)/latest-state" }
-
-    /// Writes the latest state to the data directory and beside the backups whenever it has changed, until the task is cancelled.
-    func keepLatestState() async {
-        guard let data else { return }
-        var last: LatestState?
-        var known: (revision: UInt64?, position: Position?) = (nil, nil)
-        var pause = Duration.seconds(2)
-        var isLast = false
-        while !isLast {
-            // Write it once more when the server stops.
-            isLast = await !Task.pause(for: pause)
-            let began = ContinuousClock.now
-            // The index has neither passwords nor tokens, so their changes move only the position.
-            // If the position cannot be read, `latestState` fails, too, and that is logged.
-            let now = (index.revision as UInt64?, isLast ? nil : (try? await index.position(of: server, .local)))
-            guard index.isComplete, now != known, let secret = database.knownSecret else { continue }
-            // A server that stops may not answer any more. Then only the index has newer data.
-            var current = last
-            if !isLast { current = await log.attempt(to: "read the latest state") { try await latestState() } }
-            guard var latest = current else { continue }
-            if isLast {
-                latest.time = clock.now
-                index.read { latest.update(from: $0) }
-            }
-            known = now
-            // A later time alone is not a change.
-            last?.time = latest.time
-            guard latest != last else { continue }
-            last = latest
-            do {
-                try NewFile.replace(
-                    Self.latestStateFile(inData: data), latest.encoded(secret), mode: 0o600, forSameReaders: false)
-            } catch {
-                // The next change writes it again.
-                log.record(error, failingTo: "write the latest state")
-            }
-            await backups.copyLatestState()
-            // Spend at most a hundredth of the time on this, however large the site is.
-            pause = max(.seconds(2), (.now - began) * 100)
-        }
-    }
-
-    /// The latest state as it is now.
-    func latestState() async throws -> LatestState {
-        var latest = LatestState(time: clock.now)
-        // After a restore, a session that is missing in the latest state counts as ended.
-        try await database.catchUp(.local)
-        index.read { latest.update(from: $0) }
-        for stored in try await database.readAll(LatestState.passwordTemplate, from: BlogSpaces.credentials) {
-            latest.passwords[stored.tuple.fields[0].text ?? ""] = stored.tuple.fields
-        }
-        latest.reasons = try await database.suspensionReasons()
-        latest.tokens = Set(try await admin.allTokens(consistency: .local).map(\.digest))
-        latest.lastBackup = try await backups.site.lastBackup()
-        return latest
-    }
+    let saved = SavedState()
 
     // MARK: - After a restore
 
@@ -103,7 +42,8 @@ package struct RestoreService: BlogService {
                     try await backups.site.remember(last)
                 }
                 try await reopenSessions(of: later, beside: now, restoredAt: restored.time)
-                let renewed = try await passwordsSince(restored.time)
+                try await repeatBlocks(of: later, beside: now)
+                let renewed = try await passwordsSince(min(restored.time, later.time + 1))
                 let actions = index.read { $0.undone(since: later, now, tokens, clock) }.filter { action in
                     action.kind != .password || !renewed.contains(action.name.key)
                 }
@@ -146,7 +86,8 @@ package struct RestoreService: BlogService {
         return nil
     }
 
-    /// The keys of accounts whose password was set after the restore: by an earlier attempt, or by somebody who changed it since.
+    /// The keys of accounts whose password was set after this time: just before the backup, by an earlier attempt, or by
+    /// somebody who changed it since.
     private func passwordsSince(_ time: UInt64) async throws -> Set<String> {
         let stored = try await database.readAll(LatestState.passwordTemplate, from: BlogSpaces.credentials)
         return Set(stored.filter { clock.time(of: $0.id) >= time }.compactMap { $0.tuple.fields[0].text })

@@ -47,6 +47,11 @@ extension SessionService {
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.wrongPassword }
     }
 
+    /// Checks the password before a user does something that cannot be undone.
+    package func verify(password: String, of user: SignedInUser) async throws {
+        _ = try await checkPassword(password, of: user.name)
+    }
+
     /// Changes the password, ends all other sessions of the user, and ends all tokens.
     @discardableResult
     package func changePassword(of user: SignedInUser, from old: String, to new: String) async throws -> Revocation {

@@ -31,6 +31,7 @@ extension TimelineService {
                 let status = state.status(post, for: reader)
                 guard let boost = item.1 else { return status }
                 let booster = state.people[Int(boost.by)].name
+                guard state.canRead(item.0.rawValue, reader) else { return nil }
                 return Status(id: item.0, account: state.author(booster), content: .boost(status))
             }
         }
@@ -109,7 +110,11 @@ extension TimelineService {
         return accounts(
             page, where: { $0.isSeen(by: reader) },
             in: { state -> [(key: AccountName, value: UInt64)]? in
-                state.marks.all(kind, on: id.rawValue).map { (state.people[Int($0.person)].name, $0.id) }
+                state.marks.all(kind, on: id.rawValue).map { (key: state.people[Int($0.person)].name, value: $0.id) }
+                    .filter {
+                        !state.isSuspended($0.key)
+                            && (kind != .boost || !state.isClosedBoost(of: id.rawValue, by: $0.key))
+                    }
             })
     }
 
@@ -267,7 +272,10 @@ extension BlogIndex.State {
             view.details = details
             view.pictures =
                 federation.refusesPictures(of: post.user)
-                ? [] : details.images.map { shown($0, of: post.user, for: reader) }
+                ? []
+                : details.images.map {
+                    $0.proxied(in: post.id, of: post.user, settings.secret) ?? shown($0, of: post.user, for: reader)
+                }
         }
         (view.remote, view.written) = (post.limited?.remote, post.limited?.remote?.written)
         // A remote reply has the address of its parent, for the case that the parent is not stored.
@@ -290,7 +298,8 @@ extension BlogIndex.State {
         view.quotes = quoteCount(of: post.id.rawValue)
         if marks.contains(post.id.rawValue) {
             view.replies = answerCount(of: post.id.rawValue)
-            view.boosts = marks.count(.boost, on: post.id.rawValue)
+            view.boosts = max(
+                0, marks.count(.boost, on: post.id.rawValue) - (federation.closedBoosts[post.id.rawValue]?.count ?? 0))
             view.favourites = marks.count(.favourite, on: post.id.rawValue)
             view.isFavourite = reader.map { isMarked(post.id.rawValue, .favourite, by: $0) } ?? false
             view.isBoosted = reader.map { isMarked(post.id.rawValue, .boost, by: $0) } ?? false
@@ -305,18 +314,8 @@ extension BlogIndex.State {
                     && personal.mutedThreads[beginning(ofThreadWith: post.id.rawValue)] != nil
             }
         }
-        var keys: Set<String> = []
-        for part in MessagePart.parts(of: post.message) {
-            let found: Account?
-            switch part {
-            case .mention(let name): found = account(AccountName(name))
-            case .handle(let name, let host): found = federation.account(named: AccountName("\(name)@\(host)"))
-            case .text, .hashtag, .link: continue
-            }
-            if let found, keys.insert(found.name.key).inserted { view.mentioned.append(found) }
-        }
-        return Status(
-            id: post.id, account: author(post.user), content: .post(view))
+        view.mentioned = mentionedAccounts(in: post)
+        return Status(id: post.id, account: author(post.user), content: .post(view))
     }
 }
 

@@ -82,13 +82,13 @@ extension TimelineService {
         let words = SearchWords.line(wanted)
         func isLikeIt(_ account: Account) -> Bool {
             account.standing == .active
-                && (account.name.key.hasPrefix(wanted)
+                && (account.handle.key.hasPrefix(wanted)
                     || SearchWords.line(account.profile.displayName).contains(words))
         }
         let (named, friends) = index.read { state in
             let following = reader.flatMap(state.person)?.following ?? [:]
             return (
-                state.federation.account(named: AccountName(text).plain),
+                state.federation.account(handle: AccountName(text).plain),
                 following.keys.filter(\.isRemote).compactMap(state.federation.account(of:))
             )
         }

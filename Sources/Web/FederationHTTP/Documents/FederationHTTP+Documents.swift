@@ -125,7 +125,8 @@ extension FederationHTTP {
         let name = AccountName(context.parameter("user"))
         guard !name.isRemote, FeedKind.split(name.text) == nil else { return nil }
         return try await document(context, withPosts: false) { site in
-            let account = try account(named: name)
+            // Other instances must be able to confirm a suspension.
+            let account = try account(named: name, evenIfSuspended: true)
             return Self.response(
                 try await SiteDocuments(microblog: microblog, site: site).person(account).json(at: site))
         }
@@ -148,9 +149,10 @@ extension FederationHTTP {
 
     /// - Throws: 404 if nobody has this name or the account is suspended; 410 if the account was deleted. After 410,
     ///   other instances forget the actor.
-    private func account(named name: AccountName) throws -> Account {
+    private func account(named name: AccountName, evenIfSuspended: Bool = false) throws -> Account {
         if microblog.accounts.isDeleted(name) { throw APIError(.gone, "gone", "this account was deleted") }
-        guard let account = microblog.accounts.account(named: name), account.standing == .active, !account.isStranger
+        guard let account = microblog.accounts.account(named: name), account.standing == .active || evenIfSuspended,
+            !account.isStranger
         else { throw Self.nothing }
         return account
     }
@@ -214,8 +216,4 @@ extension FederationHTTP {
         response.headers[.contentType] = Documents.mediaType
         return response
     }
-}
-
-extension HTTPField.Name {
-    static let signature = HTTPField.Name("Signature")!
 }

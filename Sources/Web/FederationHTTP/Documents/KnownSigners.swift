@@ -20,7 +20,7 @@ final class KnownSigners: Sendable {
     /// - Parameter date: the header `Date` in seconds since 1970; nil if it is missing or cannot be read.
     /// - Returns: the status of the refusal; nil if the sender may have documents.
     func check(_ request: SignedRequest, date: UInt64?, at site: SiteAddress) async -> Int? {
-        let key = request.header("Signature").flatMap { RequestSignature($0) }?.keyID ?? ""
+        let key = request.signature?.keyID ?? ""
         var check = SignerCheck(
             request, at: site, date: date, now: microblog.clock.now, remembered: signers.withLock { $0[key] })
         var step = check.begin(microblog.federation)

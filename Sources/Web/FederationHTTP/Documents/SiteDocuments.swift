@@ -37,6 +37,7 @@ struct SiteDocuments: Sendable {
         person.published = microblog.clock.time(of: account.id)
         (person.isBot, person.isDiscoverable) = (profile.isBot, preferences.isDiscoverable)
         (person.isIndexable, person.approvesFollowers) = (preferences.isIndexable, preferences.approvesFollowers)
+        person.isSuspended = account.standing == .suspended
         person.aliases = federation.aliases(of: account.name.text)
         person.successor = federation.successorID(of: account.name)
         return person
@@ -72,6 +73,8 @@ struct SiteDocuments: Sendable {
         var note = OutgoingNote(
             id: id.rawValue, author: author.name.text, url: url, published: microblog.clock.time(of: id),
             audience: Note.Audience(rawValue: post.visibility.rawValue) ?? .direct, content: html)
+        // The instance of a mentioned user would show a followers-only post to the author's followers there, too.
+        if note.audience == .private, !microblog.outbox.reachesRemoteFollowers(id) { note.audience = .direct }
         note.updated = post.edited.map(microblog.clock.time(of:))
         (note.warning, note.isSensitive) = (post.details.warning, post.details.isSensitive)
         note.language = post.details.language ?? PostDetails.language(of: post.words)
@@ -102,8 +105,8 @@ struct SiteDocuments: Sendable {
         // Somebody may be mentioned in a reply to them.
         var ids: Set<String> = []
         return people.map { account in
-            account.remote.map { .init(id: $0.id, name: $0.name) }
-                ?? .init(id: site.person(account.name.text), name: "\(account.name)@\(site.host)")
+            account.remote.map { .init(id: $0.id, name: $0.handle) }
+                ?? .init(id: site.person(account.name.text), name: "\(account.name)@\(site.accountDomain)")
         }.filter { ids.insert($0.id).inserted }
     }
 
@@ -151,7 +154,10 @@ struct SiteDocuments: Sendable {
         }
         let author = AccountName(post.author)
         // A like goes only to the post's author, who knows the post already.
-        guard post.isForAll || author.isRemote && [.like, .undoLike].contains(entry.action) else { return nil }
+        let isHidden = entry.action == .undoBoost && microblog.accounts.account(named: author)?.standing == .suspended
+        guard post.isForAll || isHidden || author.isRemote && [.like, .undoLike].contains(entry.action) else {
+            return nil
+        }
         let id = author.isRemote ? federation.person(author)?.id : site.person(post.author)
         return activity(entry, .id(uri), to: id)
     }

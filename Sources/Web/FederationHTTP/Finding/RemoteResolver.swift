@@ -40,7 +40,7 @@ final class RemoteResolver: RemoteFinder {
             else { return .silence }
             // The next page shows the latest posts.
             beginRefresh(person, at: site)
-            return .person(AccountName(person.name))
+            return .person(AccountName(federation.identify(person).name))
         case .found(.post(let note)):
             guard
                 let ids = await microblog.log.attempt(

@@ -29,17 +29,19 @@ final class PictureProxy: Sendable {
     func respond(to context: RequestContext) async throws -> Response {
         let secret = try await microblog.database.clusterSecret()
         guard
-            let url = ProxiedPicture.url(
-                context.parameter("url"), signature: context.parameter("signature"), secret: secret)
+            let wanted = ProxiedPicture(
+                context.parameter("url"), signature: context.parameter("signature"), secret: secret),
+            let visibility = try await microblog.federation.visibility(of: wanted)
         else { throw APIError(.notFound, "not-found", "there is no such picture") }
         // The signature depends on the address alone, so it tells pictures apart.
         let tag = "\"\(context.parameter("signature"))\""
         var headers: HTTPFields = [
-            .cacheControl: "public, max-age=86400", .eTag: tag, .contentSecurityPolicy: "default-src 'none'; sandbox",
+            .cacheControl: "\(visibility.isClosed ? "private" : "public"), max-age=86400", .eTag: tag,
+            .contentSecurityPolicy: "default-src 'none'; sandbox",
             .accessControlAllowOrigin: "*",
         ]
         if context.knows(tag) { return Response(status: .notModified, headers: headers) }
-        guard let picture = await picture(from: url), let format = PictureFile.format(beginning: picture) else {
+        guard let picture = await picture(from: wanted.url), let format = PictureFile.format(beginning: picture) else {
             return Response(status: .notFound, headers: [.cacheControl: "public, max-age=60"])
         }
         headers[.contentType] = format.rawValue

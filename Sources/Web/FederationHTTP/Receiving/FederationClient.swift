@@ -132,6 +132,7 @@ final class FederationClient: Sendable {
     private static func result(_ reply: OutgoingReply, _ kind: Fetch.Kind, from url: OutgoingURL) -> FetchResult {
         switch reply.status {
         case 200: break
+        case 404: return .notFound
         case 410: return .gone
         case 408, 429, 500...599: return .silence
         default: return .missing
@@ -143,8 +144,9 @@ final class FederationClient: Sendable {
         {
             return .page(document: document)
         }
-        let types = kind == .document ? Documents.mediaTypes : ["application/jrd+json", "application/json"]
-        guard types.contains(type), ["", "identity"].contains(reply.header("Content-Encoding")?.lowercased() ?? ""),
+        // Static hosts serve a WebFinger file with any type. Only the site's owner can put a file at that path.
+        guard kind == .webFinger || Documents.mediaTypes.contains(type),
+            ["", "identity"].contains(reply.header("Content-Encoding")?.lowercased() ?? ""),
             let document = Documents.parse(reply.body)
         else { return .missing }
         return .found(document, url: url.description)

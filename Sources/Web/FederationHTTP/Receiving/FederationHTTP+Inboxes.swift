@@ -62,8 +62,10 @@ extension FederationHTTP {
         // The check continues after the response. So if a thousand actors of a slow instance follow a user at once, all
         // of them get through at their first or second attempt.
         let work = Task { [inboxRequest, step] in
-            defer { checked.leave(host, bytes: request.body.count) }
-            return await finish(check(inboxRequest, step, at: site), at: site)
+            defer { self.checked.leave(host, bytes: request.body.count) }
+            let (checked, next) = await check(inboxRequest, step, at: site, asksThirdInstances: false)
+            guard case .fetch(let fetch) = next else { return await finish(next, at: site) }
+            return await finish(checked, asking: fetch, from: host, bytes: request.body.count, at: site)
         }
         // The sender repeats an activity that cannot be checked in time.
         guard let result = await work.value(within: .milliseconds(FederationLimits.timeout)) else {
@@ -77,8 +79,9 @@ extension FederationHTTP {
         guard !host.isEmpty else { return }
         if !microblog.federation.isLinked(host: host) {
             do throws(APIError) { try limits.check(.strangeActivity, of: host) } catch {
-                // After the first follow, the instance is no longer a stranger.
-                guard Documents.parse(request.body)?["type"]?.string == "Follow" else { throw error }
+                // These types may be exempt: see `limit(of:)`.
+                let type = Documents.parse(request.body)?["type"]?.string
+                guard ["Follow", "Delete", "Undo", "Flag", "Update"].contains(type) else { throw error }
             }
         }
         try limits.check(.activity, of: host)
@@ -89,12 +92,12 @@ extension FederationHTTP {
 
     /// Fetches what the check of an activity needs.
     /// - Parameter step: the first fetch.
-    private func check(_ inboxRequest: InboxRequest, _ step: InboxRequest.Step, at site: SiteAddress) async
-        -> InboxRequest.Step
-    {
+    private func check(
+        _ inboxRequest: InboxRequest, _ step: InboxRequest.Step, at site: SiteAddress, asksThirdInstances: Bool
+    ) async -> (request: InboxRequest, step: InboxRequest.Step) {
         await withTimeout(Self.longestCheck) { [self] in
             var (inboxRequest, step) = (inboxRequest, step)
-            while case .fetch(let fetch) = step {
+            while case .fetch(let fetch) = step, asksThirdInstances || !inboxRequest.isOfThirdInstance(fetch) {
                 step = inboxRequest.resume(await client.get(fetch, at: site), microblog.federation)
             }
             // Otherwise, each forged request in this person's name would cause another fetch.
@@ -103,8 +106,37 @@ extension FederationHTTP {
                     try await microblog.federation.remember(signer)
                 }
             }
-            return step
-        } ?? .answer(503)
+            return (inboxRequest, step)
+        } ?? (inboxRequest, .answer(503))
+    }
+
+    /// How long a sender waits for a third instance.
+    private static let thirdInstanceTimeout = Duration.seconds(3)
+
+    /// Finishes an activity about a post on a third instance. If that instance is slow or down, the sender still gets
+    /// 202, and this server retries. Senders pause all their deliveries after a few failures.
+    private func finish(
+        _ request: InboxRequest, asking fetch: Fetch, from host: String, bytes: Int, at site: SiteAddress
+    ) async -> Result<Int, APIError> {
+        guard deferred.enter(host, bytes: bytes) else { return .failure(Self.later) }
+        @Sendable func attempt() async -> Result<Int, APIError> {
+            await finish(check(request, .fetch(fetch), at: site, asksThirdInstances: true).step, at: site)
+        }
+        let first = Task { await attempt() }
+        if let result = await first.value(within: Self.thirdInstanceTimeout), result != .success(503) {
+            deferred.leave(host, bytes: bytes)
+            return result
+        }
+        Task {
+            defer { deferred.leave(host, bytes: bytes) }
+            if await first.value == .success(202) { return }
+            for pause in times.thirdInstance {
+                try await Task.sleep(for: pause)
+                if await attempt() == .success(202) { return }
+            }
+            refusals.note(RemotePerson.host(of: fetch.url), .silence)
+        }
+        return .success(202)
     }
 
     /// - Returns: the status of the response.
@@ -118,7 +150,7 @@ extension FederationHTTP {
             await microblog.outbox.hear(from: host)
             guard case .done = await received.apply(activity) else { return .failure(Self.later) }
             if case .post(let note, answers: nil) = activity.kind, let parent = note.inReplyTo,
-                microblog.federation.isFollowed(activity.person.name)
+                microblog.federation.isFollowed(microblog.federation.identify(activity.person).name)
             {
                 finder.complete(above: parent, at: site)
             }
@@ -127,10 +159,12 @@ extension FederationHTTP {
     }
 
     /// Instances without a follow to or from a local user could otherwise fill the cluster with their posts. Follows
-    /// are exempt, because many actors of one instance may follow at once.
+    /// are exempt, because many actors of one instance may follow at once. So is the clean-up after a spam wave.
     private func limit(of activity: VerifiedActivity) -> RequestLimits.Kind {
-        if case .follow = activity.kind { return .activity }
-        return microblog.federation.isLinked(host: activity.person.host) ? .activity : .strangeActivity
+        switch activity.kind {
+        case .follow, .delete, .deleteAccount, .undo, .undoByID, .report, .changeProfile: .activity
+        default: microblog.federation.isLinked(host: activity.person.host) ? .activity : .strangeActivity
+        }
     }
 
     private static let later = APIError(
@@ -168,7 +202,7 @@ extension RefusalReason {
 extension RequestContext {
     /// The instance that signed the request, as the request says; empty if it does not say.
     var signingHost: String {
-        request.headers[.signature].flatMap { RequestSignature($0) }.map { RemotePerson.host(of: $0.keyID) } ?? ""
+        SignedRequest(self).signature.map { RemotePerson.host(of: $0.keyID) } ?? ""
     }
 }
 

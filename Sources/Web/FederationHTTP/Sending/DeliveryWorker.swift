@@ -54,6 +54,11 @@ struct DeliveryWorker: Sendable {
             for inbox in inboxes { group.addTask { await send(document, to: inbox, signer) } }
             let outcome = await group.reduce(.nothing) { $0.severity > $1.severity ? $0 : $1 }
             if outcome.isRefusal { refusals.note(host, .rejected) }
+            if outcome.isRefusal || outcome.lacksInbox {
+                await microblog.outbox.noteUndelivered(entry, to: host)
+            } else if case .answered(200..<300, _) = outcome {
+                await microblog.outbox.noteDelivered(entry, to: host)
+            }
             return outcome
         }
     }
@@ -126,12 +131,20 @@ extension DeliveryScheduler.Outcome {
         }
     }
 
+    /// Whether the inbox has moved or is gone.
+    fileprivate var lacksInbox: Bool {
+        switch self {
+        case .answered(300..<400, _), .answered(404, _), .answered(410, _): true
+        default: false
+        }
+    }
+
     /// If an instance has several inboxes, the worst response counts.
     fileprivate var severity: Int {
         switch self {
         case .nothing, .refreshed: 0
         case .answered(200..<300, _): 1
-        case .answered(300..<400, _), .answered(404, _), .answered(410, _): 3
+        case .answered where lacksInbox: 3
         case .answered(401, _), .answered(408, _), .answered(429, _), .answered(500..., _): 4
         case .answered: 2
         case .silence: 5

@@ -62,9 +62,13 @@ final class MentionSearch: Sendable {
                     return false
                 }
                 // The mentions stay plain names. This happens only if very many posts mention unreachable instances.
-                if isFull { continue }
+                if isFull {
+                    await microblog.outbox.noteUnreachedPeople(in: post.entry)
+                    continue
+                }
                 group.addTask {
                     await self.find(names, for: post)
+                    if !Task.isCancelled { await self.microblog.outbox.noteUnreachedPeople(in: post.entry) }
                     self.inFlight.withLock { $0 -= 1 }
                 }
             }

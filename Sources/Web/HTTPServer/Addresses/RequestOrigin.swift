@@ -7,6 +7,8 @@ package struct RequestOrigin: Sendable {
     package var publicAddress: PublicAddress?
     /// Returns all public addresses that the site has or had. Links with them lead here.
     package var knownAddresses: @Sendable () -> [PublicAddress] = { [] }
+    /// The domain in the handles of local users, if it is another one than the site's.
+    package var accountDomain: @Sendable () -> String? = { nil }
     /// The name by which the client calls this server.
     package var called: String?
     /// Whether the browser used TLS, up to this server or up to a proxy.
@@ -40,13 +42,15 @@ package struct OriginResolver: Sendable {
     package var hasCertificate: Bool
     /// Returns all public addresses that the site has or had.
     package var knownAddresses: @Sendable () -> [PublicAddress]
+    package var accountDomain: @Sendable () -> String?
 
     package init(
         publicAddress: PublicAddress? = nil, proxies: TrustedProxies = TrustedProxies(), hasCertificate: Bool = false,
-        knownAddresses: @escaping @Sendable () -> [PublicAddress] = { [] }
+        knownAddresses: @escaping @Sendable () -> [PublicAddress] = { [] },
+        accountDomain: @escaping @Sendable () -> String? = { nil }
     ) {
         (self.publicAddress, self.proxies, self.hasCertificate) = (publicAddress, proxies, hasCertificate)
-        self.knownAddresses = knownAddresses
+        (self.knownAddresses, self.accountDomain) = (knownAddresses, accountDomain)
     }
 
     package func origin(_ request: HTTPRequest, from peer: IPAddress?) -> RequestOrigin {
@@ -61,7 +65,8 @@ package struct OriginResolver: Sendable {
             }
         }
         return RequestOrigin(
-            publicAddress: publicAddress, knownAddresses: knownAddresses, called: request.authority,
+            publicAddress: publicAddress, knownAddresses: knownAddresses, accountDomain: accountDomain,
+            called: request.authority,
             isSecure: hasCertificate || isSecure, client: step.client)
     }
 }

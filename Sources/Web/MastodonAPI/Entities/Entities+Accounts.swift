@@ -51,8 +51,9 @@ extension Entities {
             return ["name": .string(field.name), "value": .string(value), "verified_at": nil]
         }
         return [
-            "id": .string(account.id.description), "username": .string(account.shortName), "acct": .name(account.name),
-            "display_name": .string(account.displayName ?? account.name.text),
+            "id": .string(account.id.description), "username": .string(account.shortName),
+            "acct": .name(account.handle),
+            "display_name": .string(account.displayName ?? account.handle.text),
             "locked": .bool(account.remote?.approvesFollowers ?? preferences.approvesFollowers),
             "bot": .bool(profile.isBot), "discoverable": .bool(preferences.isDiscoverable),
             "indexable": .bool(preferences.isIndexable), "group": .bool(account.remote?.isGroup ?? false),

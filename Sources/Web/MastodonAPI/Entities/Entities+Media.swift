@@ -5,8 +5,8 @@ import TupleSpace
 
 extension Entities {
     /// Describes a picture. The addresses contain a key if the reader needs one to see it.
-    func image(_ image: AttachedPicture, of owner: Account) -> JSON {
-        picture(microblog.pictures.shown(image, of: owner.name, for: reader))
+    func image(_ image: AttachedPicture, of owner: Account, in post: TupleID? = nil) -> JSON {
+        picture(microblog.pictures.shown(image, of: owner.name, in: post, for: reader))
     }
 
     func picture(_ shown: ShownPicture) -> JSON {

@@ -20,12 +20,27 @@ extension Entities {
             "group_key": .string(numbers.name(ofGroup: notice.notification.groupKey())),
             "account": account(notice.account),
         ]
-        if let text = fallback?.text(of: notice.notification.kind, by: notice.account, page: origin + "/notifications")
+        let federationNotice = microblog.notifications.federationNotice(notice.notification)
+        notification = notification.adding(event(federationNotice, notice.notification.id))
+        if let text = fallback?.text(
+            of: notice.notification.kind, by: notice.account, federationNotice, page: origin + "/notifications")
         {
             notification = notification.adding(["fallback": text])
         }
         if let report = notice.report { return notification.adding(["report": self.report(report)]) }
         return notice.status.map { notification.adding(["status": status($0)]) } ?? notification
+    }
+
+    /// The member that describes lost follows, as in Mastodon 4.3; no member for other notifications.
+    private func event(_ notice: FederationNotice?, _ id: UInt64) -> JSON {
+        guard case .severed(let target, _, let followers, let followed)? = notice else { return [:] }
+        let event: JSON = [
+            "id": .string(String(id)), "type": target.contains("@") ? "account_suspension" : "domain_block",
+            "purged": false,
+            "target_name": .string(target), "followers_count": .count(followers), "following_count": .count(followed),
+            "created_at": .string(time(TupleID(id))),
+        ]
+        return ["event": event]
     }
 
     func report(_ report: Report) -> JSON {
@@ -77,8 +92,11 @@ extension Entities {
             "latest_page_notification_at": .string(time(TupleID(last))),
             "sample_account_ids": .array(notice.accounts.map { .string($0.id.description) }),
         ]
+        let federationNotice = members.first.flatMap(microblog.notifications.federationNotice)
+        group = group.adding(event(federationNotice, last))
         if let kind = members.first?.kind,
-            let text = fallback?.text(of: kind, by: notice.accounts.first, page: origin + "/notifications")
+            let text = fallback?.text(
+                of: kind, by: notice.accounts.first, federationNotice, page: origin + "/notifications")
         {
             group = group.adding(["fallback": text])
         }
@@ -92,7 +110,7 @@ extension Entities {
             account.remote?.approvesFollowers
             ?? microblog.accounts.preferences(of: account.name).approvesFollowers
         return [
-            "id": .string(account.id.description), "acct": .name(account.name), "locked": .bool(isLocked),
+            "id": .string(account.id.description), "acct": .name(account.handle), "locked": .bool(isLocked),
             "bot": .bool(account.shownProfile.isBot), "url": .string(url(account)), "avatar": avatar,
             "avatar_static": avatar,
         ]

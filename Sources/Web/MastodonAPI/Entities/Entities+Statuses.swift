@@ -54,7 +54,7 @@ extension Entities {
             "mentions": .array(
                 post.mentioned.map {
                     [
-                        "id": .string($0.id.description), "username": .string($0.shortName), "acct": .name($0.name),
+                        "id": .string($0.id.description), "username": .string($0.shortName), "acct": .name($0.handle),
                         "url": .string(self.url($0)),
                     ]
                 }),
@@ -92,7 +92,8 @@ extension Entities {
             case .boost(let boosted): (self.status(boosted), .null)
             }
         return [
-            "media_attachments": .array(post.details.images.map { image($0, of: author) }),
+            "media_attachments": .array(
+                post.remote == nil ? post.details.images.map { image($0, of: author) } : post.pictures.map(picture)),
             "poll": post.poll.map { poll($0, of: id, by: author) } ?? .null, "reblog": reblog,
             "quote": quote, "filtered": filtered(post.filters),
         ]
@@ -127,7 +128,7 @@ extension Entities {
             "spoiler_text": .string(details.warning), "sensitive": .bool(details.isSensitive),
             "created_at": .string(time(since, of: post, written: written)), "account": account(author),
             "poll": poll ?? .null,
-            "media_attachments": .array(details.images.map { image($0, of: author) }), "emojis": [],
+            "media_attachments": .array(details.images.map { image($0, of: author, in: post) }), "emojis": [],
         ]
     }
 

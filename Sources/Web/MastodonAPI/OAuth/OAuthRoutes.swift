@@ -73,7 +73,7 @@ extension MastodonAPI {
                 return call.respond([
                     "iss": .string(call.entities.origin + "/"),
                     "sub": .string(call.entities.origin + PagePath.id(ofPerson: account.name)),
-                    "name": .string(account.displayName ?? account.name.text),
+                    "name": .string(account.displayName ?? account.handle.text),
                     "preferred_username": .name(account.name),
                     "profile": .string(call.entities.url(account)),
                     "picture": .string(call.entities.avatar(of: account)),

@@ -15,7 +15,7 @@ struct PushText {
     init(_ notice: ShownNotification, number: UInt64, token: String, _ entities: Entities, in language: Language) {
         kind = notice.notification.kind.word
         let icon = entities.avatar(of: notice.account)
-        let name = Self.cut(notice.account.displayName ?? notice.account.name.text, to: 40)
+        let name = Self.cut(notice.account.displayName ?? notice.account.handle.text, to: 40)
         let post = notice.status?.original.post
         let words = post.map { $0.quote == nil ? $0.message : $0.words }
         let text = post.flatMap { $0.details.warning.isEmpty ? words : $0.details.warning }

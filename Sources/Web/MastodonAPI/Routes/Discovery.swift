@@ -74,8 +74,9 @@ extension MastodonAPI {
             return Self.description(
                 of: "\(site.host)@\(site.host)", aliases: [site.actor], [Self.actorLink(site.actor)])
         }
-        guard let name = Self.name(of: resource, context.origin), let account = microblog.accounts.account(named: name),
-            account.standing == .active
+        guard let name = Self.name(of: resource, context.origin, site),
+            let account = microblog.accounts.account(named: name),
+            account.standing == .active || site != nil
         else { throw APIError(.notFound, "not-found", "there is nobody of that name here") }
         let entities = Entities(microblog: microblog, kept: streams.kept, origin: context.origin.baseURL)
         let (page, id) = (entities.url(account), entities.origin + PagePath.id(ofPerson: account.name))
@@ -84,7 +85,7 @@ extension MastodonAPI {
             ["rel": "http://webfinger.net/rel/avatar", "href": .string(entities.avatar(of: account))],
         ]
         return Self.description(
-            of: "\(account.name)@\(site?.host ?? context.origin.host)", aliases: [page, id],
+            of: "\(account.name)@\(site?.accountDomain ?? context.origin.host)", aliases: [page, id],
             links + [site.map { Self.actorLink($0.person(account.name.text)) }].compactMap { $0 })
     }
 
@@ -113,11 +114,11 @@ extension MastodonAPI {
     }
 
     /// Reads a person's name from `acct:ann@here.example`, with or without the prefix, or from the address of her page.
-    private static func name(of resource: String, _ origin: RequestOrigin) -> AccountName? {
+    private static func name(of resource: String, _ origin: RequestOrigin, _ site: SiteAddress?) -> AccountName? {
         if case .person(let name)? = PagePath.target(of: resource, origin: origin) { return name }
         let handle = resource.hasPrefix("acct:") ? resource.dropFirst(5) : resource[...]
         let parts = handle.drop { $0 == "@" }.split(separator: "@", omittingEmptySubsequences: false)
-        guard parts.count == 2, origin.isOurs(parts[1]) else { return nil }
+        guard parts.count == 2, origin.isOurs(parts[1]) || site?.owns(parts[1]) == true else { return nil }
         return AccountName(parts[0])
     }
 }

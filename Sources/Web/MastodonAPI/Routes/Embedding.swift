@@ -22,7 +22,7 @@ extension MastodonAPI {
                 EmbeddedPost(status, at: call.entities.origin, within: room[0], room[1]), status.original.account
             )
             return call.respond([
-                "type": "rich", "version": "1.0", "author_name": .string(author.displayName ?? author.name.text),
+                "type": "rich", "version": "1.0", "author_name": .string(author.displayName ?? author.handle.text),
                 "author_url": .string(call.entities.url(author)),
                 "provider_name": .string(microblog.site.current.name),
                 "provider_url": .string("\(call.entities.origin)/"), "cache_age": 86_400, "html": .string(frame.html),

@@ -100,7 +100,8 @@ extension MastodonAPI {
         let counts = microblog.site.counts(now: microblog.clock.now)
         return call.respond([
             // Clients expect only the host and port as `uri`, and fail if `streaming_api` is null.
-            "uri": .string(call.context.origin.host), "title": .string(microblog.site.current.name),
+            "uri": .string(microblog.federation.setting?.accountDomain ?? call.context.origin.host),
+            "title": .string(microblog.site.current.name),
             "short_description": .string(description), "description": .string(description), "email": email,
             "version": .string(Self.version), "urls": ["streaming_api": .string(streaming(call))],
             "stats": [
@@ -119,7 +120,8 @@ extension MastodonAPI {
         let (origin, rule) = (call.entities.origin, try await microblog.accounts.signUpRule())
         let (about, thumbnail) = (JSON.string("\(origin)/about"), JSON.string("\(origin)\(Asset.thumbnail.url)"))
         return call.respond([
-            "domain": .string(call.context.origin.host), "title": .string(microblog.site.current.name),
+            "domain": .string(microblog.federation.setting?.accountDomain ?? call.context.origin.host),
+            "title": .string(microblog.site.current.name),
             "version": .string(Self.version),
             "source_url": "", "description": .string(description),
             "usage": ["users": ["active_month": .count(microblog.site.counts(now: microblog.clock.now).active)]],

@@ -92,7 +92,7 @@ extension MastodonAPI {
         on(&routes, .get, "/api/v1/accounts/lookup") { call in
             let text = try call.parameters.required("acct")
             let name = call.context.origin.localName(text) ?? AccountName(text).plain
-            var account = microblog.accounts.account(named: name)
+            var account = microblog.accounts.account(handle: name)
             if account == nil { account = try await find(text, call, "read:accounts")?.accounts.first }
             guard let account else { throw APIError.noRecord }
             return call.respond(call.entities.account(account))

@@ -91,6 +91,9 @@ extension MastodonAPI {
         for (path, scope, mark, isSet) in marks {
             on(&routes, .post, "/api/v1/statuses/:id/\(path)", needs: scope) { call, user in
                 if mark == .boost, isSet { try checkBoost(call, by: user) }
+                if !isSet, let hidden = try await microblog.posts.unmark(hidden: try call.id(), mark, as: user) {
+                    return call.respond(call.entities.status(hidden))
+                }
                 let id = try await microblog.timelines.status(try call.id(), for: user.name).original.id
                 let boost = try await microblog.posts.mark(id, mark, isSet, as: user)
                 return call.respond(

@@ -23,7 +23,9 @@ extension RequestOrigin {
         guard parts.count == 2 else { return parts.first.map { AccountName($0) } }
         let (place, here) = (parts[1].lowercased(), host.lowercased())
         // People may leave out the port, or use the name by which their browser calls this server.
-        let isHere = [here, String(here.prefix { $0 != ":" }), called?.lowercased()].contains(place) || isOurs(place)
+        let isHere =
+            [here, String(here.prefix { $0 != ":" }), called?.lowercased(), accountDomain()].contains(place)
+            || isOurs(place)
         return isHere ? AccountName(parts[0]) : nil
     }
 }

@@ -28,7 +28,7 @@ package struct EmbeddedPost: Sendable {
         self.height = max(1, min(170 + lines * 27 + extras.reduce(0, +), 800, height ?? .max))
         let address = "\(origin)\(PagePath.post(id, by: author.name))/embed"
         let attributes = [
-            ("src", address), ("title", author.displayName ?? author.name.text), ("width", "\(self.width)"),
+            ("src", address), ("title", author.displayName ?? author.handle.text), ("width", "\(self.width)"),
             ("height", "\(self.height)"), ("frameborder", "0"), ("loading", "lazy"),
             ("sandbox", "allow-popups allow-popups-to-escape-sandbox"),
         ]

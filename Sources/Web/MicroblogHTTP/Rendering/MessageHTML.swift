@@ -24,7 +24,7 @@ package enum MessageHTML {
     private static func person(_ name: Substring, _ host: Substring, _ people: [Account]) -> Account? {
         guard people.contains(where: { $0.remote != nil }) else { return nil }
         let whole = "\(name)@\(host)".lowercased()
-        return people.first { $0.remote != nil && $0.name.text.lowercased() == whole }
+        return people.first { $0.remote != nil && [$0.handle, $0.name].contains { $0.text.lowercased() == whole } }
     }
 
     /// Names ignore case, so `@Bob` leads to bob.

@@ -38,7 +38,12 @@ extension WebPages {
             guard !address.isEmpty else { return .redirect(path) }
             let confirmation = await confirmation(ofMoveTo: address, viewer, user)
             guard form.flag("confirmed") else { return show(confirmation) }
-            do { try await microblog.federation.move(to: address, as: user) } catch {
+            do {
+                try await asked(user, context) {
+                    try await microblog.sessions.verify(password: form["password"] ?? "", of: user)
+                }
+                try await microblog.federation.move(to: address, as: user)
+            } catch {
                 return try again(confirmation, error)
             }
             let notice = FlashMessage(viewer.say("Your followers are on their way."))
@@ -65,7 +70,8 @@ extension WebPages {
         let (say, path) = (viewer.say, SettingsPage.moving.rawValue)
         var page = await form(
             say("Move to \(String(address.prefix(200)))?"), viewer, action: "\(path)/away",
-            button: say("Move my followers"), hidden: [("to", address), ("confirmed", "yes")])
+            button: say("Move my followers"), fields: [Self.password(say)],
+            hidden: [("to", address), ("confirmed", "yes")])
         page.frame.path = path
         page.points = [
             say("Your followers will follow the new account instead, if their instances support this."),

@@ -41,7 +41,7 @@ extension WebPages {
         }
     }
 
-    private static func password(_ say: Language) -> FormPage.Field {
+    static func password(_ say: Language) -> FormPage.Field {
         .init(name: "password", label: say("Your password"), type: "password", autocomplete: "current-password")
     }
 

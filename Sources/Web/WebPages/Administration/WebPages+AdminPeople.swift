@@ -75,7 +75,7 @@ extension WebPages {
                 // Moderators and admins are suspended on their own page, so that a slip in this list cannot do it.
                 let isOrdinary = account.role == .user
                 return .init(
-                    name: account.displayName ?? account.name.text, user: account.name.text,
+                    name: account.displayName ?? account.handle.text, user: account.name.text,
                     face: Avatar.url(of: account),
                     role: isOrdinary ? nil : ActivityWords.role(account.role, say),
                     isSuspended: account.standing == .suspended, canChoose: isOrdinary,

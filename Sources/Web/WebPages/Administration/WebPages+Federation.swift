@@ -56,7 +56,7 @@ extension WebPages {
                 }
                 let rule = try await microblog.federationAdmin.change(host, Self.change(form), by: .user(user)).rule
                 return rule.kind == .block
-                    ? say("Blocked. Everything from there is being deleted here.")
+                    ? say("Blocked. Everything from there is hidden, and will be deleted in 30 days.")
                     : say("The rule for \(rule.host) is saved.")
             }
         }
@@ -105,7 +105,7 @@ extension WebPages {
         try await microblog.federationAdmin.suspend(name, isSuspended, reason: form["reason"] ?? "", by: user)
         return FlashMessage(
             isSuspended
-                ? say("Blocked. Everything from there is being deleted here.")
+                ? say("Blocked. Everything from there is hidden, and will be deleted in 30 days.")
                 : say("\(name.text) is no longer blocked."))
     }
 

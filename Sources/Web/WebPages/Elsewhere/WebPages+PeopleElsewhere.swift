@@ -13,14 +13,14 @@ extension WebPages {
     /// The full name by which other instances know a local user, such as `@ada@blog.example`; nil if there is no public
     /// address.
     func fullName(of name: AccountName) -> String? {
-        microblog.federation.setting.flatMap { SiteAddress($0.address) }.map { "@\(name)@\($0.host)" }
+        microblog.federation.ownAddress.map { "@\(name)@\($0.accountDomain)" }
     }
 
     /// The name on a person's page, without the first `@`. Friends on other instances find local users only by the full
     /// name.
     func shownName(of account: Account, to viewer: Viewer) -> String {
         guard account.remote == nil, viewer.isFederated, let name = fullName(of: account.name) else {
-            return account.name.text
+            return account.handle.text
         }
         return String(name.dropFirst())
     }
@@ -75,7 +75,7 @@ extension WebPages {
                 // The search asks the other instance.
                 return .init(name: id, url: Self.address(ofSearch: id))
             }
-            return .init(name: "@\(known.name)", url: PagePath.person(AccountName(known.name)))
+            return .init(name: "@\(known.handle)", url: PagePath.person(AccountName(known.name)))
         }
         return microblog.federation.moving(of: account.name).successor.map { name in
             guard viewer.user == nil, let host = name.host else {

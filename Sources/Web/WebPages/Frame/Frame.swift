@@ -141,8 +141,7 @@ extension WebPages {
             let reports = microblog.moderation.openReports(for: user)
             let scheduled = microblog.posts.scheduledPosts(StatusPage(limit: BlogLimits.scheduledPosts), of: user)
             let missed = scheduled.count { $0.isMissed(at: microblog.clock.now) }
-            let requests =
-                viewer.approvesFollowers ? microblog.relationships.requestCount(to: user.name) : 0
+            let requests = microblog.relationships.requestCount(to: user.name)
             return Frame.Reader(
                 name: user.name.text, url: PagePath.person(user.name) ?? PagePath.id(ofPerson: user.name),
                 face: Avatar.url(of: user.account), token: viewer.formToken, isStaff: user.role >= .moderator,

@@ -35,7 +35,7 @@ extension LinkPreview {
         case .topic: title = say("\(words.title) at \(site.name)")
         case .user(let name):
             guard let account = microblog.accounts.account(named: name) else { return }
-            title = "\(account.displayName ?? account.name.text) (@\(account.name))"
+            title = "\(account.displayName ?? account.handle.text) (@\(account.handle))"
             let note = account.shownProfile.note
             if !note.isEmpty { self.description = String(note.prefix(200)) }
             (image, kind) = (origin + Avatar.url(of: account, isLarge: true), "profile")

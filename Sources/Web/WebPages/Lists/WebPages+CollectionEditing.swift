@@ -31,7 +31,7 @@ extension WebPages {
         routes.on(.post, "/collections/:id/people/:user") { context in
             try await pressed(context) { user, form, say in
                 let (shown, account) = (try ownCollection(context, user), try somebody(context))
-                let (name, title) = ("@\(account.name)", shown.collection.name)
+                let (name, title) = ("@\(account.handle)", shown.collection.name)
                 guard form.flag("set") else {
                     if let entry = shown.people.first(where: { $0.account.name == account.name }) {
                         try await microblog.relationships.remove(

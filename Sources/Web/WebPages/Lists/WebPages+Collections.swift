@@ -62,7 +62,7 @@ extension WebPages {
     func collectionsOfPerson(_ context: RequestContext) async throws -> Response {
         _ = try context.query()
         let (viewer, account) = (try await viewer(context), try somebody(context))
-        let (say, name) = (viewer.say, account.displayName ?? account.name.text)
+        let (say, name) = (viewer.say, account.displayName ?? account.handle.text)
         let person = PagePath.person(account.name) ?? PagePath.id(ofPerson: account.name)
         let found = microblog.relationships.collections(of: account.name, for: viewer.user?.name)
         let heading = say("Collections by \(name)")

@@ -27,7 +27,7 @@ extension WebPages {
                 let (id, account) = (try Self.listID(context), try somebody(context))
                 let list = try microblog.relationships.list(id, of: user.name)
                 try await put(account, on: list, form.flag("set"), as: user)
-                let (name, title) = ("@\(account.name)", list.title)
+                let (name, title) = ("@\(account.handle)", list.title)
                 return FlashMessage(
                     form.flag("set")
                         ? say("\(name) is on the list “\(title)”.")
@@ -51,7 +51,7 @@ extension WebPages {
             try await relationships.relate(account.name, .follow, true, as: user)
             if relationships.relationship(of: user.name, to: account.name).hasAsked {
                 throw BlogError(
-                    .notAllowed, "\("@\(account.name)") has to accept your request first. Then you can add them.")
+                    .notAllowed, "\("@\(account.handle)") has to accept your request first. Then you can add them.")
             }
         }
         try await relationships.add([account.name], toList: list.id, as: user)
@@ -111,7 +111,7 @@ extension WebPages {
         _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser
     ) async throws -> Response {
         let (account, say) = (try somebody(context), viewer.say)
-        let (name, path) = (account.displayName ?? account.name.text, "\(PagePath.id(ofPerson: account.name))/lists")
+        let (name, path) = (account.displayName ?? account.handle.text, "\(PagePath.id(ofPerson: account.name))/lists")
         let known = Set(microblog.relationships.lists(of: user.name, with: account.name).map(\.id))
         let isFollowed =
             account.name == user.name

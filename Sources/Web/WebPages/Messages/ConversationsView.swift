@@ -53,7 +53,7 @@ struct ConversationsView: FramedView {
     private static let shownNames = 4
 
     static func names(of people: [Account], _ say: Language) -> String {
-        let names = people.map { $0.displayName ?? String($0.name.text.prefix(64)) }
+        let names = people.map { $0.displayName ?? String($0.handle.text.prefix(64)) }
         guard names.count > shownNames else { return names.joined(separator: ", ") }
         let (shown, rest) = (names.prefix(shownNames - 1).joined(separator: ", "), names.count - shownNames + 1)
         return say("\(shown) and \(rest) others")

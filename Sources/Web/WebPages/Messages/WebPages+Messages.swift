@@ -128,7 +128,7 @@ extension WebPages {
         var view = ConversationView(
             frame: await frame(say("Conversation with \(names)"), at: path, viewer, place: .messages),
             token: viewer.formToken, id: String(id), names: names,
-            people: people.map { .init(name: $0.displayName ?? $0.name.text, url: PagePath.person($0.name) ?? "/") })
+            people: people.map { .init(name: $0.displayName ?? $0.handle.text, url: PagePath.person($0.name) ?? "/") })
         view.posts = found.posts.map { status in
             let shown = status.withoutNames(of: conversation.people + [user.account])
             var post = PostView(shown, microblog.clock, back: path, viewer: viewer, in: .thread, as: .thread(depth: 1))
@@ -142,7 +142,9 @@ extension WebPages {
         if before == nil {
             view.stream = LiveList.messages(id).address(from: conversation.last.id.rawValue)
             view.notice = Self.noticeOfOtherAdmins(for: people, say)
-            let reachable = people.filter { $0.remote == nil || viewer.isFederated }
+            let reachable = people.filter {
+                $0.remote == nil || viewer.isFederated && microblog.accounts.holdsHandle($0)
+            }
             if people.isEmpty || !reachable.isEmpty {
                 view.form = messageForm(to: reachable, back: path, viewer)
                 view.form?.answers = found.first.description
@@ -169,9 +171,9 @@ extension WebPages {
     private func messageForm(to people: [Account], back: String, _ viewer: Viewer) -> PostFormView {
         var form = PostFormView(back: back, viewer: viewer)
         form.question = viewer.say("Write a message")
-        form.recipients = .init(names: people.map(\.name.text).joined(separator: " "), isFixed: true)
+        form.recipients = .init(names: people.map(\.handle.text).joined(separator: " "), isFixed: true)
         // The names become a part of the message, as apps write them, too.
-        form.messageLimit = max(1, form.messageLimit - people.reduce(0) { $0 + $1.name.text.count + 2 })
+        form.messageLimit = max(1, form.messageLimit - people.reduce(0) { $0 + $1.handle.text.count + 2 })
         return form
     }
 
@@ -204,13 +206,13 @@ extension WebPages {
         _ text: String, _ origin: RequestOrigin, _ viewer: Viewer
     ) async throws -> AccountName {
         let name = origin.localName(text) ?? AccountName(text)
-        if let known = microblog.accounts.account(named: name), !known.isStranger || known.remote != nil {
-            return known.name
+        if let known = microblog.accounts.account(handle: name), !known.isStranger || known.remote != nil {
+            return known.handle
         }
         if name.isRemote, viewer.isFederated, let user = viewer.user,
             case .person(let found)? = try await microblog.federation.find("@\(name)", by: user)
         {
-            return found
+            return microblog.accounts.account(named: found)?.handle ?? found
         }
         throw BlogError(.notFound, "There is no account \(String(text.prefix(64))).")
     }
@@ -221,7 +223,7 @@ extension Status {
     /// - Parameter people: everybody in the conversation.
     func withoutNames(of people: [Account]) -> Status {
         guard case .post(var post) = content else { return self }
-        let keys = Set(people.map(\.name.key))
+        let keys = Set(people.flatMap { [$0.name.key, $0.handle.key] })
         var rest = post.message[...]
         while rest.first == "@" {
             let name = rest.dropFirst().prefix { !$0.isWhitespace }

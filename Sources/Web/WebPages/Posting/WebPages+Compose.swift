@@ -37,11 +37,11 @@ extension WebPages {
                 do {
                     let answered = try await microblog.timelines.status(id, for: viewer.user?.name).original
                     form.answers = id.description
-                    heading = viewer.say("Reply to \(answered.account.displayName ?? answered.account.name.text)")
+                    heading = viewer.say("Reply to \(answered.account.displayName ?? answered.account.handle.text)")
                     visibility = visibility ?? Visibility.ofAnswer(to: answered.post, by: viewer)
                     isPrivate = answered.post.visibility == .direct
                     if form.message.isEmpty {
-                        form.message = Self.names(
+                        form.message = names(
                             in: try await microblog.timelines.status(id, for: viewer.user?.name), for: viewer)
                     }
                 } catch let problem as BlogError where problem.kind == .notFound {}

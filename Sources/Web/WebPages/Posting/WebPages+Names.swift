@@ -44,7 +44,7 @@ extension WebPages {
 
     private static func json(_ account: Account) -> JSON {
         .object([
-            .init("name", .string("@\(account.name)")), .init("text", .string(account.displayName ?? "")),
+            .init("name", .string("@\(account.handle)")), .init("text", .string(account.displayName ?? "")),
             .init("face", .string(Avatar.url(of: account))),
         ])
     }

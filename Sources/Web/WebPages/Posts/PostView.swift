@@ -145,7 +145,7 @@ struct PostView: Sendable {
         self.id = id.description
         (self.place, self.say, self.back) = (place, say, back)
         path = PagePath.post(id, by: account.name)
-        user = String(account.name.text.prefix(64))
+        user = String(account.handle.text.prefix(64))
         author = Link(name: account.displayName ?? user, url: PagePath.person(account.name))
         faceHTML = Self.face(of: account, isInline: viewer.user == nil)
         // Most posts name their topic in the text, as in `#tea`.
@@ -191,7 +191,7 @@ struct PostView: Sendable {
             post.isParentGone
                 ? Link(name: say("a post that is gone"))
                 : Link(
-                    name: parent.account.displayName ?? String(parent.account.name.text.prefix(64)),
+                    name: parent.account.displayName ?? String(parent.account.handle.text.prefix(64)),
                     url: PagePath.post(parent.post, by: parent.account.name))
         }
         if answers == nil, let url = post.remote?.answers, url.hasPrefix("https://") {
@@ -246,7 +246,7 @@ struct PostView: Sendable {
     }
 
     static func link(to account: Account) -> Link {
-        Link(name: account.displayName ?? String(account.name.text.prefix(64)), url: PagePath.person(account.name))
+        Link(name: account.displayName ?? String(account.handle.text.prefix(64)), url: PagePath.person(account.name))
     }
 }
 

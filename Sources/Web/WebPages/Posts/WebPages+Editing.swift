@@ -110,7 +110,8 @@ extension WebPages {
                     warning: Self.warning(of: details, say), language: details.language,
                     html: withLinks(String(words.prefix(GatewayLimits.shownCharacters))),
                     pictures: details.images.map {
-                        PostView.Picture(microblog.pictures.shown($0, of: author.name, for: reader))
+                        PostView.Picture(
+                            microblog.pictures.shown($0, of: author.name, in: status.original.id, for: reader))
                     }, options: details.poll?.options ?? [])
             })
         return page(view, template: "history")

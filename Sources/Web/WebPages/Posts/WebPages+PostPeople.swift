@@ -27,7 +27,7 @@ extension WebPages {
             try await pressed(context, at: Self.place(context)) { user, _, say in
                 let status = try await microblog.timelines.status(try Self.postID(context), for: user.name)
                 return FlashMessage(
-                    say("Link to the post by \("@\(status.account.name)")"),
+                    say("Link to the post by \("@\(status.account.handle)")"),
                     secret: context.origin.baseURL + Self.path(of: status))
             }
         }
@@ -45,7 +45,7 @@ extension WebPages {
         var wanted = StatusPage(limit: Self.accountsPerPage)
         wanted.maxID = before
         let found = microblog.timelines.accounts(who: kind == .likes ? .favourite : .boost, id, wanted, for: reader)
-        let title = say("Post by \(author.displayName ?? author.name.text)")
+        let title = say("Post by \(author.displayName ?? author.handle.text)")
         var frame = await frame("\(title) · \(kind.label(say))", at: path, viewer)
         frame.isUnlisted = true
         let view = FollowsView(

@@ -52,7 +52,7 @@ extension WebPages {
         let thread = try await microblog.timelines.thread(
             around: id, before: before, since: since,
             upTo: (GatewayLimits.postsPerPage, GatewayLimits.repliesPerPage), for: reader)
-        let name = author.displayName ?? String(author.name.text.prefix(64))
+        let name = author.displayName ?? String(author.handle.text.prefix(64))
         var frame = await frame("\(name): “\(post.excerpt(say).prefix(80))”", at: path, viewer)
         frame.preview = Self.preview(of: status, context.origin.baseURL, say)
         frame.isUnlisted = post.visibility != .public || !microblog.accounts.preferences(of: author.name).isIndexable
@@ -100,8 +100,8 @@ extension WebPages {
         (form.answers, form.topic) = (id.description, mayPost && !post.visibility.isClosed ? post.topic : "")
         form.audiences = Visibility.choices(
             chosen: .ofAnswer(to: post, by: viewer), isPrivate: post.visibility == .direct, viewer.say)
-        form.question = viewer.say("Reply to \(author.displayName ?? String(author.name.text.prefix(64)))")
-        form.message = Self.names(in: status, for: viewer)
+        form.question = viewer.say("Reply to \(author.displayName ?? String(author.handle.text.prefix(64)))")
+        form.message = names(in: status, for: viewer)
         if post.visibility == .direct {
             form.sendsDirectPosts = false
             form.notice = Self.noticeOfOtherAdmins(for: [author] + post.mentioned, viewer.say)
@@ -111,18 +111,18 @@ extension WebPages {
 
     /// The people whom a reply to a direct post must mention. Otherwise, it reaches only the author, and not the others
     /// who can read the post.
-    static func names(in status: Status, for viewer: Viewer) -> String {
+    func names(in status: Status, for viewer: Viewer) -> String {
         let (_, author, post) = status.original
         guard post.visibility == .direct else { return "" }
-        let others = post.mentioned.map(\.name).filter { $0 != viewer.user?.name && $0 != author.name }
-        return others.map { "@\($0) " }.joined()
+        let others = post.mentioned.filter { $0.name != viewer.user?.name && $0.name != author.name }
+        return others.filter(microblog.accounts.holdsHandle).map { "@\($0.handle) " }.joined()
     }
 
     /// The preview that other sites show for a link to a post. It contains nothing that a content warning hides.
     static func preview(of status: Status, _ origin: String, _ say: Language) -> LinkPreview {
         let (id, account, post) = status.original
         var preview = LinkPreview(
-            url: origin + PagePath.post(id, by: account.name), title: account.displayName ?? account.name.text,
+            url: origin + PagePath.post(id, by: account.name), title: account.displayName ?? account.handle.text,
             description: post.excerpt(say))
         preview.kind = "article"
         if !post.visibility.isClosed {

@@ -111,7 +111,7 @@ extension WebPages {
             view.conversations = found.map { conversation in
                 let post = posts.first { $0.id == conversation.first }
                 return .init(
-                    name: post?.account.displayName ?? post?.account.name.text, url: post.map(Self.path),
+                    name: post?.account.displayName ?? post?.account.handle.text, url: post.map(Self.path),
                     text: post?.excerpt(in: .thread, say) ?? say("a post that is gone"),
                     language: post?.original.post.details.language,
                     unmute: RelationButton(

@@ -12,7 +12,7 @@ extension WebPages {
         routes.on(.post, "/users/:user/follow") { context in
             try await pressed(context) { user, form, say in
                 let (account, isSet) = (try somebody(context), form.flag("set"))
-                let (relationships, name) = (microblog.relationships, "@\(account.name)")
+                let (relationships, name) = (microblog.relationships, "@\(account.handle)")
                 let wasFollowed = relationships.relationship(of: user.name, to: account.name).isFollowing
                 try await relationships.relate(account.name, .follow, isSet, as: user)
                 if isSet, relationships.relationship(of: user.name, to: account.name).hasAsked {
@@ -31,7 +31,7 @@ extension WebPages {
         routes.on(.post, "/users/:user/mute") { context in
             try await hidden(context) { user, account, form, say in
                 try await microblog.relationships.relate(account.name, .mute, form.flag("set"), as: user)
-                let name = "@\(account.name)"
+                let name = "@\(account.handle)"
                 return form.flag("set")
                     ? FlashMessage(say("You muted \(name)."), undo: .init(action: context.path))
                     : FlashMessage(say("You no longer mute \(name)."))
@@ -61,7 +61,7 @@ extension WebPages {
     private func block(
         _ context: RequestContext, _ user: SignedInUser, _ account: Account, _ form: Parameters, _ say: Language
     ) async throws -> FlashMessage {
-        let (relationships, name) = (microblog.relationships, "@\(account.name)")
+        let (relationships, name) = (microblog.relationships, "@\(account.handle)")
         let known = relationships.relationship(of: user.name, to: account.name)
         let wasFollowed = known.isFollowing || known.hasAsked
         try await relationships.relate(account.name, .block, form.flag("set"), as: user)

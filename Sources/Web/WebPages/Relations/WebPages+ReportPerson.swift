@@ -31,7 +31,7 @@ extension WebPages {
     private func reportForm(about account: Account, _ viewer: Viewer) async -> FormPage {
         let (say, path) = (viewer.say, PagePath.id(ofPerson: account.name))
         var page = await reportForm((id: TupleID(0), author: account, status: nil), viewer, back: nil)
-        page.heading = say("Report \("@\(account.name)")")
+        page.heading = say("Report \("@\(account.handle)")")
         (page.frame.title, page.frame.path, page.action) = (page.heading, "\(path)/report", "\(path)/report")
         page.links = [.init(text: say("Cancel"), url: PagePath.person(account.name) ?? path)]
         return page

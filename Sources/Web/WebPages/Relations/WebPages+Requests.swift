@@ -16,7 +16,7 @@ struct FollowRequestView: Sendable {
     var back: String
 
     init(_ account: Account, back: String, _ viewer: Viewer) {
-        (name, path) = (account.displayName ?? account.name.text, PagePath.id(ofPerson: account.name))
+        (name, path) = (account.displayName ?? account.handle.text, PagePath.id(ofPerson: account.name))
         (token, self.back) = (viewer.formToken, back)
     }
 }

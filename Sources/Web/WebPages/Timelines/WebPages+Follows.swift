@@ -39,7 +39,7 @@ extension WebPages {
             ? microblog.timelines.accounts(followedBy: account.name, wanted, for: reader)
             : microblog.timelines.accounts(following: account.name, wanted, for: reader)
         let isHidden = reader != account.name && microblog.accounts.preferences(of: account.name).hidesFollows
-        let name = account.displayName ?? account.name.text
+        let name = account.displayName ?? account.handle.text
         var frame = await frame("\(name) · \(kind.label(say))", at: path, viewer)
         frame.isUnlisted = !microblog.accounts.preferences(of: account.name).isIndexable
         let view = FollowsView(
@@ -66,7 +66,7 @@ extension WebPages {
     }
 
     func personInList(_ account: Account, back: String, _ viewer: Viewer) -> FollowsView.Person {
-        let (say, name) = (viewer.say, account.displayName ?? account.name.text)
+        let (say, name) = (viewer.say, account.displayName ?? account.handle.text)
         var button: RelationButton?
         if let user = viewer.user, user.name != account.name {
             let known = microblog.relationships.relationship(of: user.name, to: account.name)
@@ -84,7 +84,7 @@ extension WebPages {
         }
         let note = account.shownProfile.note.prefix { $0 != "\n" }.prefix(120)
         return .init(
-            name: name, user: account.name.text,
+            name: name, user: account.handle.text,
             url: PagePath.person(account.name) ?? PagePath.id(ofPerson: account.name),
             face: Avatar.url(of: account), note: note.isEmpty ? nil : String(note), follow: button)
     }

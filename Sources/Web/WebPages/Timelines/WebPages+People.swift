@@ -158,7 +158,7 @@ extension WebPages {
         }
         let profile = account.shownProfile
         var person = PersonView(
-            name: account.displayName ?? name.text, user: shownName(of: account, to: viewer),
+            name: account.displayName ?? account.handle.text, user: shownName(of: account, to: viewer),
             face: Avatar.url(of: account, isLarge: true), header: profile.header.map { "/media/\($0)" },
             role: isSuspended ? say("suspended") : account.role == .user ? nil : ActivityWords.role(account.role, say),
             noteHTML: profile.note.isEmpty ? nil : withLinks(profile.note),
@@ -169,7 +169,8 @@ extension WebPages {
                 .init(url: page + $0.rawValue, label: $0.label(say), isCurrent: $0 == tab)
             }, relations: follow + others.filter(\.isSet), more: others.filter { !$0.isSet },
             hasMore: !others.isEmpty,
-            messageURL: others.isEmpty || isSuspended ? nil : "/messages/new?to=\(PercentCoding.encode(name.text))")
+            messageURL: others.isEmpty || isSuspended
+                ? nil : "/messages/new?to=\(PercentCoding.encode(account.handle.text))")
         if !others.isEmpty {
             let path = PagePath.id(ofPerson: name)
             person.links = [

@@ -111,16 +111,18 @@ extension WebPages {
             let isByFormerUser = notice.report?.isByFormerUser ?? false
             // The moderators of another instance have no page here.
             let hasPage = !isByFormerUser && notice.report?.server == nil
-            let name = notice.account.displayName ?? notice.account.name.text
+            let name = notice.account.displayName ?? notice.account.handle.text
             let isDirect = post?.post.visibility == .direct && notice.notification.kind == .mention
             let isAsked =
                 notice.notification.kind == .followRequest
                 && microblog.relationships.relationship(of: user.name, to: notice.account.name).isAsked
+            let federationNotice = microblog.notifications.federationNotice(notice.notification)
             return NotificationsView.Notice(
+                sentence: federationNotice.map { say($0.phrase) },
                 kind: notice.notification.kind.icon,
                 name: isByFormerUser ? say("Somebody whose account is deleted") : name,
-                fullName: notice.account.name.isRemote && name != notice.account.name.text
-                    ? notice.account.name.text : nil,
+                fullName: notice.account.name.isRemote && name != notice.account.handle.text
+                    ? notice.account.handle.text : nil,
                 url: hasPage ? PagePath.person(notice.account.name) : nil, face: Avatar.url(of: notice.account),
                 what: isDirect
                     ? say("wrote to you privately:")
@@ -140,7 +142,7 @@ extension WebPages {
             _ = try? await microblog.notifications.setMarker(.notifications, to: newest, as: user)
         }
         let older = found.count < wanted.limit ? nil : found.last.map { "/notifications?before=\($0.notification.id)" }
-        let requests = viewer.approvesFollowers ? microblog.relationships.requestCount(to: user.name) : 0
+        let requests = microblog.relationships.requestCount(to: user.name)
         let held = wanted.maxID == nil ? try await peopleWithHeldNotifications(for: user, viewer) : []
         let view = NotificationsView(
             frame: await frame(say("Notifications"), at: "/notifications", viewer, place: .notifications),
@@ -162,6 +164,8 @@ extension WebPages {
         case .quotedUpdate: say("edited a post that you quoted:")
         case .poll: say("made a poll that has ended:")
         case .report: say("reported:")
+        // These have a sentence of their own.
+        case .severed, .undelivered: ""
         }
     }
 }
@@ -176,13 +180,15 @@ extension BlogIndex.Notification.Kind {
         case .status, .update: "notifications"
         case .quote, .quotedUpdate: "quote"
         case .poll: "poll"
-        case .report: "warning"
+        case .report, .severed, .undelivered: "warning"
         }
     }
 }
 
 struct NotificationsView: FramedView {
     struct Notice: Sendable {
+        /// The whole text of a notification that no person caused.
+        var sentence: String?
         /// The icon's name.
         var kind: String
         var name: String

@@ -122,9 +122,10 @@ struct IncomingDocumentTests {
             bea.properties == [.init(name: "Pronouns", value: "she")] && bea.sharedInbox == "https://b.example/inbox")
     }
 
-    @Test("actors whose inbox is on another host are refused, as they would let us attack others")
+    @Test("an inbox may be on another host, and a shared inbox on that host or the actor's")
     func foreignInbox() throws {
-        #expect(try person(#""inbox":"https://c.example/inbox""#) == nil)
+        #expect(try person(#""inbox":"https://c.example/inbox""#)?.inbox == "https://c.example/inbox")
+        #expect(try person(#""inbox":"https://127.0.0.1/inbox""#) == nil)
         let bea = try person(#""inbox":"https://b.example/i","endpoints":{"sharedInbox":"https://c.example/inbox"}"#)
         #expect(bea?.inbox == "https://b.example/i" && bea?.sharedInbox == nil)
     }

@@ -72,7 +72,6 @@ struct TestState: KnownState {
     func post(uri: String) -> KnownPost? { posts[uri] }
     func isBlocked(host: String) -> Bool { blockedHosts.contains(host) }
     func isBlocked(_ name: String, _ other: String) -> Bool { blocks.contains([name, other].sorted()) }
-    func isLinked(_ name: String) -> Bool { isFollowed(name) }
     func isFollowed(_ name: String) -> Bool { followed.contains(name) }
     func hasAsked(_ name: String, toFollow other: String) -> Bool { asked[[name, other]] != nil }
     func follow(of other: String, by name: String) -> UInt64? { asked[[name, other]] }

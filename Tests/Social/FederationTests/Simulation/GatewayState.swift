@@ -24,7 +24,6 @@ struct GatewayState: KnownState, @unchecked Sendable {
     }
     func isBlocked(host: String) -> Bool { false }
     func isBlocked(_ name: String, _ other: String) -> Bool { false }
-    func isLinked(_ name: String) -> Bool { true }
     func mayRead(_ post: UInt64, _ name: String) -> Bool { false }
     func aliases(of name: String) -> [String] { [] }
 

@@ -18,6 +18,14 @@ struct BlocklistTests {
         }
     }
 
+    @Test("of a JSON object, only the hosts count that it marks as blocked")
+    func object() throws {
+        let text =
+            #"{"@spec":"https://l.example/","blocks":{"a.example":{"isBlocked":true,"reason":"spam"},"b.example":{"isBlocked":false}}}"#
+        #expect(try read(text) == ["a.example block spam"])
+        #expect(throws: BlogError.self) { try read("{\n\"friends\": [\n\"a.example\"\n]}") }
+    }
+
     private static let meaning = [
         "spam.example block sells pills, badly", "loud.example limit no-pictures", "x.example accept no-reports",
     ]

@@ -90,6 +90,13 @@ struct FederatedMicroblog {
         return try #require(Note(in: ["object": object]))
     }
 
+    func isLinked(_ name: String) -> Bool { blog.index.read { $0.federation.isLinked(AccountName(name)) } }
+
+    /// Prunes as if so many days had passed.
+    func prune(afterDays days: UInt64) async throws {
+        try await federationMaintenance.prune(at: blog.clock.now + days * FederationLimits.day)
+    }
+
     func known(_ post: TupleID) throws -> KnownPost {
         try #require(federation.post(uri: "\(Self.address)/posts/\(post)"))
     }

@@ -106,7 +106,7 @@ struct FederationActionTests {
             #expect(entries.map(\.action) == [.profile, .profile, .profile, .deleteAccount])
             #expect(entries.allSatisfy { $0.person == "bob" && $0.object == site.bob.account.id.rawValue })
             // The follow is gone, and that instance still learns why.
-            #expect(!site.federation.isLinked("bea@b.example"))
+            #expect(!site.isLinked("bea@b.example"))
             let last = try #require(entries.last)
             #expect(site.outbox.hosts(for: last) == ["b.example"])
         }

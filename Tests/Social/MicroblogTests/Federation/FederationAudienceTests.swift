@@ -24,13 +24,13 @@ struct FederationAudienceTests {
     func open() async throws {
         try await Site.use { site in
             try await follow(site, "bea")
-            let secret = try await site.post("@bea@bea.example", .private)
-            try await site.blog.posts.edit(secret, "@bea@bea.example again", PostDetails(), as: site.bob)
+            let secret = try await site.post("psst", .private)
+            try await site.blog.posts.edit(secret, "again", PostDetails(), as: site.bob)
             #expect(try await site.takeEntries().filter { $0.action != .accept }.isEmpty)
             // Not even later, when only approved people can follow.
             try await approve(true, site, as: site.bob)
             _ = try await site.takeEntries()
-            try await site.blog.posts.edit(secret, "@bea@bea.example once more", PostDetails(), as: site.bob)
+            try await site.blog.posts.edit(secret, "once more", PostDetails(), as: site.bob)
             #expect(try await site.outbox.publicPost(secret, isSent: true) == nil)
             #expect(!site.federation.mayRead(secret.rawValue, "bea@bea.example"))
             try await site.blog.posts.delete(secret, as: site.bob)
@@ -78,10 +78,10 @@ struct FederationAudienceTests {
             let edit = try #require(try await site.takeEntries().first)
             #expect(edit.action == .edit && site.outbox.isRecipient("other.example", of: edit))
 
-            // Nothing is delivered any more once everybody can become a follower. But the deletion must be.
+            // Followers no longer get it once everybody can become one. But they must get the deletion.
             try await approve(false, site, as: site.bob)
-            #expect(site.outbox.hosts(for: entry).isEmpty && site.outbox.hosts(for: edit).isEmpty)
-            #expect(try await site.outbox.publicPost(secret, isSent: true) == nil)
+            for entry in [entry, edit] { #expect(site.outbox.hosts(for: entry) == ["named.example", "other.example"]) }
+            #expect(!site.outbox.reachesRemoteFollowers(secret))
             _ = try await site.takeEntries()
             try await blog.posts.delete(secret, as: site.bob)
             #expect(try await site.takeEntries().map(\.action).contains(.deleting))

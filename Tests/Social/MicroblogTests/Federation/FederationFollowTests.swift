@@ -23,11 +23,11 @@ struct FederationFollowTests {
             let follow = try #require(try await site.takeEntries().first)
             #expect(follow.action == .follow && follow.to == [bea.text] && follow.person == "bob" && follow.object > 0)
             #expect(site.outbox.hosts(for: follow) == ["b.example"])
-            #expect(relationships.relationship(of: "bob", to: bea).hasAsked && site.federation.isLinked(bea.text))
+            #expect(relationships.relationship(of: "bob", to: bea).hasAsked && site.isLinked(bea.text))
             #expect(site.federation.hasAsked("bob", toFollow: bea.text) && site.federation.isFollowed(bea.text))
             #expect(!site.federation.hasAsked("alice", toFollow: bea.text))
             // The person stays known while somebody follows them.
-            await site.test.store.pass(milliseconds: 2 * FederationLimits.personMilliseconds)
+            try await site.prune(afterDays: 60)
             let bob = try await site.test.signIn("bob")
             for _ in 1...2 { #expect(await site.receive(.accept("bob")) == .done) }
             #expect(relationships.relationship(of: "bob", to: bea).isFollowing)
@@ -68,7 +68,7 @@ struct FederationFollowTests {
             #expect(site.blog.relationships.requestCount(to: "bob") == 1)
             try await site.blog.relationships.answer(requestBy: "bea@b.example", isAccepted: false, as: site.bob)
             #expect(try await site.takeEntries().map(\.action) == [.reject])
-            try await eventually("nothing links her any more") { !site.federation.isLinked("bea@b.example") }
+            try await eventually("nothing links her any more") { !site.isLinked("bea@b.example") }
         }
     }
 
@@ -121,11 +121,11 @@ struct FederationFollowTests {
             ben.name = "bea@b.example"
             try await site.federation.remember(ben)
             try await site.federationMaintenance.runMaintenance()
-            let named = RemotePerson.template(name: ben.name)
-            let people = try await site.blog.database.readAll(named, from: FederationSpaces.people)
-            #expect(people.compactMap { RemotePerson($0.tuple.fields)?.id } == [ben.id])
-            #expect(site.federation.person("bea@b.example")?.id == ben.id)
-            #expect(site.blog.accounts.counts(of: "bob").followers == 0)
+            let owner = try #require(site.blog.accounts.account(handle: "bea@b.example"))
+            #expect(
+                owner.remoteID == ben.id
+                    && !site.blog.relationships.relationship(of: "bob", to: owner.name).isFollowedBy)
+            #expect(site.blog.accounts.counts(of: "bob").followers == 1, "the former owner still follows")
         }
     }
 

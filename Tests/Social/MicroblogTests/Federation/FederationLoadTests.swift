@@ -78,24 +78,10 @@ struct FederationLoadTests {
                 change(&index, follow.fields, UInt64(number) + 11, isPresent: isPresent)
             }
             for host in ["0.example", "1.example"] {
-                let isLinked = (index.hosts[host] ?? [:]).keys.contains { index.isLinked($0) }
+                let isLinked = index.inboxes.groups(at: host).joined().contains { index.isLinked($0) }
                 #expect(index.isLinked(host: host) == isLinked)
             }
         }
     }
 
-    @Test("maintenance that fails is done later, if it is still needed")
-    func failedMaintenance() {
-        var index = FederationIndex()
-        let follow = RemoteFollow(of: "ada", by: "bea@b.example", id: "1").fields
-        change(&index, Site.person("bea").fields, 1, isPresent: true)
-        for isPresent in [true, false] { change(&index, follow, 2, isPresent: isPresent) }
-        for _ in 1...2 {
-            let maintenance = index.takeMaintenance()
-            #expect(maintenance.unlinked.map(\.tuple) == [1] && !index.hasMaintenance)
-            index.putBack(maintenance)
-        }
-        change(&index, follow, 3, isPresent: true)
-        #expect(!index.hasMaintenance)
-    }
 }

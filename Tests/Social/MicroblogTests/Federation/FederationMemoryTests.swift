@@ -13,7 +13,7 @@ struct FederationMemoryTests {
         .post(try Site.note(String(repeating: "x", count: 3_000), id: "https://b.example/p/\(number)"), answers: post)
     }
 
-    @Test("long posts take a quarter at most, and the newest ones stay")
+    @Test("a flood is bounded, deletes no older reply, and is shown to the admin")
     func posts() async throws {
         try await Site.use(memoryLimit: Self.limit) { site in
             let post = try site.known(try await site.post("hello"))
@@ -21,10 +21,18 @@ struct FederationMemoryTests {
             let quarter = Int(try await site.blog.database.server.memory().shared / 4)
             #expect(site.blog.index.read(\.federation.posts.memory) > quarter)
             try await site.federationMaintenance.runMaintenance()
-            try await eventually("old posts are gone") { site.blog.index.read(\.federation.posts.memory) <= quarter }
-            #expect(site.blog.index.read(\.federation.posts.memory) > quarter * 9 / 10)
-            #expect(site.federation.post(uri: "https://b.example/p/1") == nil)
+            try await eventually("the flood is cut") {
+                site.blog.index.read(\.federation.posts.memory) <= quarter + quarter / 4
+            }
             #expect(site.federation.post(uri: "https://b.example/p/100") != nil)
+            #expect(try await site.federationAdmin.refusals().map { "\($0.host) \($0.reason)" } == ["b.example quota"])
+            // Another instance still has room.
+            await site.receive(
+                .post(try Site.note("hi", id: "https://c.example/p/1"), answers: post),
+                by: Site.person("cy", at: "c.example"))
+            try await site.prune(afterDays: 15)
+            #expect(site.federation.post(uri: "https://b.example/p/100") == nil)
+            for host in ["b.example", "c.example"] { #expect(site.federation.post(uri: "https://\(host)/p/1") != nil) }
         }
     }
 

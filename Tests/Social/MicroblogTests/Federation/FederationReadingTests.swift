@@ -200,13 +200,16 @@ struct FederationReadingTests {
                 try await site.blog.posts.mark(posts[2], mark, true, as: site.bob)
             }
             func isPresent(_ post: TupleID) -> Bool { site.blog.index.read { $0.posts[post.rawValue] != nil } }
-            await site.test.store.pass(milliseconds: FederationLimits.postMilliseconds + 2 * FederationLimits.day)
-            try await eventually("the last post has expired") { !isPresent(posts[3]) }
+            await site.receive(.boost(try #require(site.federation.post(uri: "https://b.example/p/4"))))
+            try await site.prune(afterDays: 13)
+            #expect(posts.allSatisfy(isPresent))
+            try await site.prune(afterDays: 15)
+            #expect(!isPresent(posts[3]))
+            #expect(try await site.blog.database.facts(about: posts[3].rawValue).isEmpty)
+            await site.test.store.pass(milliseconds: 400 * FederationLimits.day)
+            try await site.prune(afterDays: 400)
             #expect(posts.prefix(3).allSatisfy(isPresent))
-            await site.test.store.pass(milliseconds: FederationLimits.markedPostMilliseconds)
-            try await eventually("all have expired") { !posts.contains(where: isPresent) }
-            for post in posts { #expect(try await site.blog.database.facts(about: post.rawValue).isEmpty) }
-            #expect(site.blog.index.read { $0.person("bob")?.bookmarked.isEmpty } == true)
+            #expect(try await site.blog.database.facts(about: posts[2].rawValue).count == 2)
         }
     }
 
@@ -220,8 +223,9 @@ struct FederationReadingTests {
             }
             try await site.blog.posts.mark(posts[0], .bookmark, true, as: site.bob)
             try await site.blog.posts.mark(posts[1], .favourite, true, as: site.bob)
-            for (limit, left) in [(5, [0, 1, 2, 3, 4]), (3, [0, 1, 4]), (1, [1])] {
-                try await site.federationMaintenance.forgetPosts(beyond: limit)
+            for (limit, left) in [(3, [0, 1, 2, 3, 4]), (1, [0, 1, 4]), (0, [0, 1])] {
+                try await site.federationMaintenance.sweepPosts(
+                    .init(quota: .max, count: limit, bytes: .max), at: site.blog.clock.now)
                 try await eventually("\(limit) are left") {
                     site.blog.index.read { state in
                         posts.indices.filter { state.posts[posts[$0].rawValue] != nil } == left
@@ -234,7 +238,7 @@ struct FederationReadingTests {
 
 extension FederatedMicroblog {
     /// Lets a local user follow a remote user, who accepts.
-    fileprivate func letFollow(_ person: RemotePerson, as user: SignedInUser) async throws {
+    func letFollow(_ person: RemotePerson, as user: SignedInUser) async throws {
         let name = AccountName(person.name)
         try await federation.remember(person)
         let fact = Fact.follow(by: user.name, name)
@@ -248,13 +252,13 @@ extension FederatedMicroblog {
     }
 
     /// Receives a post by bea.
-    fileprivate func deliver(_ note: Note) async throws -> TupleID {
+    func deliver(_ note: Note) async throws -> TupleID {
         let answered = note.inReplyTo.flatMap { federation.post(uri: $0) }
         #expect(await receive(.post(note, answers: answered), id: "\(note.id)#create") == .done)
         return TupleID(try #require(federation.post(uri: note.id)).id)
     }
 
-    fileprivate func home(of name: AccountName) async throws -> [TupleID] {
+    func home(of name: AccountName) async throws -> [TupleID] {
         try await blog.timelines.statuses(.home, StatusPage(), for: name).statuses.map(\.id)
     }
 }

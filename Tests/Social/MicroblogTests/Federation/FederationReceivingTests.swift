@@ -24,7 +24,7 @@ struct FederationReceivingTests {
             #expect(bea.remoteAvatar?.hasPrefix("/proxy/") == true && bea.remotePage == "https://b.example/@bea")
             #expect(site.blog.accounts.account(bea.id.rawValue) == bea)
             #expect(site.blog.accounts.account(named: "Bea@B.example") == bea)
-            #expect(site.blog.accounts.counts(of: "bob").followers == 1 && site.federation.isLinked("bea@b.example"))
+            #expect(site.blog.accounts.counts(of: "bob").followers == 1 && site.isLinked("bea@b.example"))
             #expect(site.federation.isLinked(host: "b.example") && !site.federation.isLinked(host: "c.example"))
         }
     }
@@ -174,7 +174,7 @@ struct FederationReceivingTests {
             #expect(entries.last?.uri == "https://b.example/f/1")
             #expect(entries.allSatisfy { site.outbox.hosts(for: $0) == ["b.example"] })
             #expect(site.federation.isBlocked("bob", "bea@b.example"))
-            try await eventually("no follow links them") { !site.federation.isLinked("bea@b.example") }
+            try await eventually("no follow links them") { !site.isLinked("bea@b.example") }
             _ = try await site.post("hello @bea@b.example")
             let post = try #require(try await site.takeEntries().first)
             #expect(site.outbox.hosts(for: post).isEmpty)
@@ -222,22 +222,4 @@ struct FederationReceivingTests {
         }
     }
 
-    @Test("a post that a local user likes stays for a year")
-    func leases() async throws {
-        try await Site.use { site in
-            let post = try site.known(try await site.post("hello"))
-            for number in 1...2 {
-                let note = try Site.note("hi", id: "https://b.example/p/\(number)")
-                await site.receive(.post(note, answers: post), id: "https://b.example/a/\(number)")
-            }
-            let liked = try #require(site.federation.post(uri: "https://b.example/p/1"))
-            try await site.blog.posts.mark(TupleID(liked.id), .favourite, true, as: site.alice)
-            await site.test.store.pass(milliseconds: FederationLimits.postMilliseconds)
-            try await eventually("the other post has expired") {
-                site.federation.post(uri: "https://b.example/p/2") == nil
-            }
-            let below = try await site.blog.timelines.context(of: TupleID(post.id), for: nil).descendants
-            #expect(below.map(\.id.rawValue) == [liked.id])
-        }
-    }
 }

@@ -31,7 +31,10 @@ struct FederationSendingTests {
             let post = TupleID(entries[1].object)
             #expect(site.outbox.unknownPeople(in: post) == ["eve@e.example"])
             let secret = try await site.post("@eve@e.example", .private)
-            #expect(site.outbox.unknownPeople(in: secret).isEmpty, "other servers would learn of a private post")
+            #expect(site.outbox.unknownPeople(in: secret) == ["eve@e.example"])
+            #expect(
+                site.outbox.hosts(for: try #require(try await site.takeEntries().first)).isEmpty,
+                "it is not for remote followers")
             try await federation.remember(Site.person("eve", at: "e.example"), resending: entries[1])
             let more = try #require(try await site.takeEntries().first)
             #expect(site.outbox.hosts(for: more) == ["e.example"] && more.object == entries[1].object)
@@ -168,17 +171,20 @@ struct FederationSendingTests {
             try await site.federationAdmin.set(HostRule(.block, " https://B.example/about "), by: site.alice)
             #expect(federation.isBlocked(host: "x.b.example") && federation.isBlocked(host: "B.example:8443"))
             #expect(federation.isBlocked(host: "bea@x.b.example") && !federation.isBlocked(host: "xb.example"))
+            try await site.prune(afterDays: 31)
             #expect(federation.person("bea@x.b.example") == nil && federation.post(uri: "\(bea.id)/p") == nil)
             #expect(federation.person("ben@xb.example") != nil && site.blog.accounts.counts(of: "bob").followers == 1)
             // Moderators suspend single people.
             try await site.federationAdmin.suspend("ben@xb.example", true, reason: "spam", by: site.alice)
-            #expect(federation.person("ben@xb.example") == nil && !federation.isBlocked(host: "xb.example"))
+            #expect(
+                site.blog.accounts.account(named: "ben@xb.example")?.standing == .suspended
+                    && !federation.isBlocked(host: "xb.example"))
             #expect(try await site.federationAdmin.storedRules().map(\.rule.host) == ["b.example", "ben@xb.example"])
-            // The command has no index. The servers forget the people, and then look at nobody any more.
+            // The command has no index. The servers note the block, and then look at nobody any more.
             try await federation.remember(Site.person("cy", at: "c.example"))
             try await site.federationAdmin.set(HostRule(.block, "c.example"), byOperator: "olga")
-            try await eventually("cy is forgotten") { federation.person("cy@c.example") == nil }
-            try await eventually("nobody is left") { !site.blog.index.read(\.federation.mayHaveBlockedActors) }
+            try await eventually("cy is blocked") { federation.person("cy@c.example")?.blockedSince != nil }
+            #expect(site.blog.index.read(\.federation.suspensions.unsettled).isEmpty)
             try await site.federationAdmin.removeRule(for: "c.example", byOperator: "olga")
             try await site.federationAdmin.removeRule(for: "b.example", by: site.alice)
             try await eventually("the rule is gone") { !federation.isBlocked(host: "b.example") }
@@ -191,12 +197,12 @@ struct FederationSendingTests {
             let (bea, ben) = (Site.person("bea"), Site.person("ben"))
             for person in [bea, ben] { try await site.federation.remember(person) }
             await site.receive(.follow("bob"), by: bea)
-            await site.test.store.pass(milliseconds: FederationLimits.personMilliseconds)
+            try await site.prune(afterDays: 31)
             try await eventually("ben is forgotten") { site.federation.person("ben@b.example") == nil }
             #expect(site.federation.person(id: bea.id) != nil && site.federation.person(keyID: bea.keyID) != nil)
             await site.receive(.undo(.follow("bob"), id: "https://b.example/a/1"), by: bea)
             try await site.federationMaintenance.runMaintenance()
-            await site.test.store.pass(milliseconds: FederationLimits.personMilliseconds)
+            try await site.prune(afterDays: 31)
             try await eventually("bea is forgotten") { site.federation.person("bea@b.example") == nil }
         }
     }

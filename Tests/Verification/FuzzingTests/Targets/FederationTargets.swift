@@ -243,7 +243,6 @@ private struct MadeUpState: KnownState {
     }
     func isBlocked(host: String) -> Bool { !chance("host", host) }
     func isBlocked(_ name: String, _ other: String) -> Bool { !chance(name, other) }
-    func isLinked(_ name: String) -> Bool { chance("linked", name) }
     func isFollowed(_ name: String) -> Bool { chance("followed", name) }
     func hasAsked(_ name: String, toFollow other: String) -> Bool { chance("asked", name, other) }
     func mayRead(_ post: UInt64, _ name: String) -> Bool { chance("reads", name) }

@@ -21,7 +21,7 @@ package struct Blocklist: Sendable {
     ///   - text: with plain line ends.
     ///   - kind: the rule for instances about which the list does not say more.
     init(_ text: String, usual kind: HostRule.Kind) throws(BlogError) {
-        if let entries = Self.entries(inJSON: text) {
+        if let entries = try Self.entries(inJSON: text) {
             for entry in entries { add(entry, usual: kind) }
         } else if let table = try Table(text) {
             for row in table.rows { add(row, by: table.columns, usual: kind) }
@@ -107,10 +107,23 @@ package struct Blocklist: Sendable {
 
     /// The entries of a list as GoToSocial exports it, and as Mastodon instances publish it at
     /// `/api/v1/instance/domain_blocks`; nil for other text.
-    private static func entries(inJSON text: String) -> [JSON]? {
+    private static func entries(inJSON text: String) throws(BlogError) -> [JSON]? {
+        if text.first(where: { !$0.isWhitespace }) == "{" { return try entries(inObject: text) }
         guard text.first(where: { !$0.isWhitespace }) == "[" else { return nil }
         // Text that is no JSON is read line by line, which reports each bad line.
         return (try? JSONParser.parse(Array(text.utf8)))?.elements
+    }
+
+    /// The entries of a list in RapidBlock's format. Other objects are refused: not every host in them is meant to be blocked.
+    private static func entries(inObject text: String) throws(BlogError) -> [JSON] {
+        // The error below also covers text that is no JSON.
+        guard case .object(let blocks)? = (try? JSONParser.parse(Array(text.utf8)))?["blocks"] else {
+            throw BlogError(
+                .invalid, "This JSON file has an unknown format. Use a CSV file, or one instance on each line.")
+        }
+        return blocks.filter { $0.value["isBlocked"]?.isTrue == true }.map {
+            ["domain": .string($0.name), "comment": $0.value["reason"] ?? .null]
+        }
     }
 
     private mutating func add(_ entry: JSON, usual kind: HostRule.Kind) {

@@ -58,6 +58,8 @@ extension FederationAdmin {
         case "flood": Phrase("It sent too much in a short time.")
         case "silence": Phrase("It did not answer when this site asked who sent something.")
         case "rejected": Phrase("It refused something that this site sent.")
+        case "quota":
+            Phrase("The quota for keeping remote posts is full, so these expire. Add memory, or block the sender.")
         default: Phrase(verbatim: reason)
         }
     }

@@ -16,6 +16,8 @@ package enum RefusalReason: String, Sendable, CaseIterable {
     case silence
     /// The other instance refused a delivery.
     case rejected
+    /// Posts from the instance, or posts that a local user chose, will expire because their quota is full.
+    case quota
 }
 
 extension FederationAdmin {

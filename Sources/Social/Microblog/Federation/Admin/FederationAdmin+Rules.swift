@@ -18,8 +18,8 @@ package enum Administrator: Sendable {
 
 /// Rules for other instances, and for single remote actors.
 extension FederationAdmin {
-    /// Adds or replaces the rule for an instance. If it blocks, the servers forget that instance's actors, with
-    /// everything that they did here.
+    /// Adds or replaces the rule for an instance. If it blocks, that instance's actors are hidden, with everything
+    /// that they did here.
     ///
     /// Moderators may make rules for single people, as they may suspend local users.
     package func set(_ rule: HostRule, by user: SignedInUser) async throws {
@@ -45,7 +45,10 @@ extension FederationAdmin {
             try RuleChange.plain(comment: text, isCut: false)
         }
         let rule = try await write(change, for: host, by: administrator)
-        if rule.rule.kind == .block, case .user = administrator { try await forgetSomeBlockedPeople() }
+        if rule.rule.kind == .block, case .user = administrator {
+            // The maintenance does this within a second anyway.
+            await log.attempt(to: "apply a block") { try await settleSuspensions() }
+        }
         return rule
     }
 
@@ -99,8 +102,9 @@ extension FederationAdmin {
     package func suspend(
         _ name: AccountName, _ isSuspended: Bool, reason: String, by user: SignedInUser
     ) async throws {
-        guard isSuspended else { return try await removeRule(for: name.text, by: user) }
-        try await change(name.text, RuleChange(.block, comment: reason), by: .user(user))
+        let handle = federation.person(name)?.handle ?? name.text
+        guard isSuspended else { return try await removeRule(for: handle, by: user) }
+        try await change(handle, RuleChange(.block, comment: reason), by: .user(user))
     }
 
     // MARK: - Checks
@@ -124,7 +128,7 @@ extension FederationAdmin {
         guard let setting = try await database.federationSetting(.linearizable)?.setting else {
             throw BlogError(.invalid, "Turn federation on first.")
         }
-        if SiteAddress(setting.address)?.host == host { throw BlogError(.invalid, "This is your own site.") }
+        if setting.site?.owns(host) == true { throw BlogError(.invalid, "This is your own site.") }
         return host
     }
 
@@ -142,12 +146,6 @@ extension FederationAdmin {
 
     static let anyRule = Template.strings(nil, nil, nil)
 
-    /// Forgets some of the blocked people at once, so that their posts disappear before the page is shown again. The servers forget the others within
-    /// seconds.
-    private func forgetSomeBlockedPeople() async throws {
-        try await database.catchUp(.local)
-        for person in index.read({ $0.federation.blockedPeople })(20) { try await federation.forget(person.id) }
-    }
 }
 
 // MARK: - Lists

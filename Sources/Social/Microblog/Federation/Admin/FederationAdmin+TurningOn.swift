@@ -19,10 +19,12 @@ extension FederationAdmin {
 
     /// The same for an operator. The program need not have an index.
     /// - Parameter address: the site's address, if the servers have different ones.
+    /// - Parameter accountDomain: the domain for the handles of local users; nil to leave it as it is.
     package func turnOn(
-        byOperator name: AccountName, at address: String? = nil, isOnlyForAllowed: Bool? = nil
+        byOperator name: AccountName, at address: String? = nil, isOnlyForAllowed: Bool? = nil,
+        accountDomain: String? = nil
     ) async throws {
-        let steps = try await stepsToTurnOn(by: name, at: address, among: nil, isOnlyForAllowed)
+        let steps = try await stepsToTurnOn(by: name, at: address, among: nil, isOnlyForAllowed, accountDomain)
         try await refusedByOldServers { try await database.commit(BlogTransaction(steps)) }
     }
 
@@ -82,11 +84,13 @@ extension FederationAdmin {
     }
 
     private func stepsToTurnOn(
-        by name: AccountName, at address: String?, among servers: [String]?, _ isOnlyForAllowed: Bool?
+        by name: AccountName, at address: String?, among servers: [String]?, _ isOnlyForAllowed: Bool?,
+        _ accountDomain: String? = nil
     ) async throws -> [Transaction.Step] {
         let former = try await database.federationSetting(.linearizable)?.setting
         let (known, problems) = try await problems(former, at: address, among: servers)
         if let problem = problems.first { throw BlogError(.invalid, Self.sentence(for: problem)) }
+        let domain = try accountDomain.map { try Self.checked(accountDomain: $0, former) }
         for (space, policy) in FederationPolicies.all where try await admin.policy(of: space).policy != policy {
             _ = try await admin.setPolicy(policy, of: space)
         }
@@ -98,7 +102,20 @@ extension FederationAdmin {
         var setting = former ?? FederationSetting(.on, at: known)
         (setting.state, setting.address, setting.cluster) = (.on, known, nil)
         setting.isOnlyForAllowed = isOnlyForAllowed ?? setting.isOnlyForAllowed
+        if former == nil, domain != setting.site?.host { setting.accountDomain = domain }
         return Self.steps(to: setting, by: name) + Self.padding
+    }
+
+    private static func checked(accountDomain text: String, _ former: FederationSetting?) throws(BlogError) -> String {
+        // The error below covers every reason why the name cannot be read.
+        guard let domain = try? ServerName.read(text), !domain.contains("@") else {
+            throw BlogError(.invalid, "Enter the name of an instance, such as b.example.")
+        }
+        if let known = former?.site?.accountDomain, known != domain {
+            throw BlogError(
+                .invalid, "Other instances know this site’s users by the domain \(known), so it cannot change.")
+        }
+        return domain
     }
 
     // MARK: - Problems

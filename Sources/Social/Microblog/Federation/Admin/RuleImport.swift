@@ -102,7 +102,7 @@ extension FederationAdmin {
         for row in list.rows {
             let former = known[row.host]
             let rule = row.change.applied(to: former, for: row.host)
-            if row.host == SiteAddress(setting.address)?.host {
+            if setting.site?.owns(row.host) == true {
                 result.leftOut.add("Your own site", row.host)
                 continue
             } else if let former {

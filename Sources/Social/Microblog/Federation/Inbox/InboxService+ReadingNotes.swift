@@ -40,6 +40,9 @@ extension InboxService {
             let isForFollowers = limited.visibility == .private && readers.areFollowers
             guard !people.isEmpty || isForFollowers else { return nil }
             limited.audience = people + readers.remote
+        } else {
+            // Home timelines leave out posts that mention a blocked actor, whom the text need not name.
+            limited.audience = readers.remote
         }
         var remote = RemoteOrigin(
             uri: note.id, url: note.url.flatMap { $0.utf8.count <= Self.longestAddress ? $0 : nil },
@@ -54,7 +57,7 @@ extension InboxService {
         }
         let (pictures, links) = Self.pictures(of: note)
         limited.details.images = pictures
-        var text = RemoteText.withNames(note.message, here: site?.host, from: name.host ?? "")
+        var text = RemoteText.withNames(note.message, here: site, from: name.host ?? "")
         // Some instances mention people without writing their names. The author of the parent post is notified of the
         // reply anyway.
         let parts = MessagePart.parts(of: text)

@@ -38,12 +38,12 @@ extension InboxService {
 
     /// Stores a fetched post, and boosts it.
     /// - Returns: false if the post cannot be stored, or the person has boosted it before.
-    func boost(_ fetched: FetchedNote, by name: AccountName, _ transaction: inout BlogTransaction) async throws -> Bool
+    func boost(_ fetched: FetchedNote, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction) async throws
+        -> Bool
     {
         let stored = try await store([fetched]).first ?? nil
         guard stored != nil, let post = federation.post(uri: fetched.note.id), post.isForAll else { return false }
-        return try await add(
-            .boost(by: name, post: post.id, author: AccountName(post.author)), about: post, &transaction)
+        return try await boost(post, activity, &transaction)
     }
 
     /// - Returns: false if the post is not known here, or has not changed.
@@ -81,13 +81,10 @@ extension InboxService {
         let edits = Template([.literal(.string("edit")), .literal(.name(name)), .literal(.id(known.id)), .any, .any])
         let edit = Fact.edit(by: name, post: known.id, message: old.message, limited.details)
         transaction.add(.takeIfAny(space: edit.space, .init(edits)))
-        transaction.add(.write(edit.fields, to: edit.space, lease: lease(ofFactsAbout: known.id)))
+        transaction.add(.write(edit.fields, to: edit.space))
         transaction.replace(Template(exactly: fields), in: BlogSpaces.limited, with: new.fields)
         return true
     }
-
-    /// The facts about a deleted post that go in the same transaction. All others expire.
-    private static let factsAtOnce = 500
 
     /// Takes a post with the facts about it, and remembers that it is deleted: instances may send it again later.
     func delete(_ uri: String, by name: AccountName, _ transaction: inout BlogTransaction) async throws {
@@ -95,11 +92,9 @@ extension InboxService {
             guard let id = state.federation.post(uri: uri), state.author(ofPost: id) == name else { return nil }
             return state.limited[id].map { (id, $0.tuple) }
         }
-        if let known, let fields = try await database.remotePost(in: known.tuple)?.fields {
-            transaction.add(.take(space: BlogSpaces.limited, .init(exactly: fields)))
-            for (space, fact) in try await database.facts(about: known.id).prefix(Self.factsAtOnce) {
-                transaction.add(.takeIfAny(space: space, .init(exactly: fact.tuple.fields)))
-            }
+        if let known {
+            let facts = try await database.facts(about: known.id)
+            try await database.addSteps(toDeleteRemotePostIn: known.tuple, with: facts, &transaction)
         }
         transaction.add(contentsOf: Self.steps(toMarkDeleted: uri, for: FederationLimits.markMilliseconds))
     }

@@ -8,7 +8,6 @@ import TupleSpace
 /// Several servers may do this at the same time. So a transaction fails if another server has just stored the same
 /// post, its parent, or a reply. Then this server looks again.
 extension InboxService {
-    private static let postLease = Timeout.milliseconds(FederationLimits.postMilliseconds)
     private static let tries = 8
 
     // MARK: - Fetched posts
@@ -25,15 +24,16 @@ extension InboxService {
     }
 
     private func store(_ fetched: FetchedNote) async throws -> TupleID? {
-        let (note, author) = (fetched.note, fetched.author)
+        let note = fetched.note
         for _ in 0..<Self.tries {
+            let author = federation.identify(fetched.author)
             switch try await presence(of: note.id) {
             case .stored(let id): return TupleID(id)
             case .gone: return nil
             case .unknown: break
             }
             // For other audiences, the readers of a fetched post would be a guess.
-            guard [.public, .unlisted].contains(note.audience), !federation.isBlocked(author),
+            guard [.public, .unlisted].contains(note.audience), !federation.refuses(author),
                 federation.setting?.state == .on
             else {
                 return nil
@@ -43,11 +43,12 @@ extension InboxService {
             guard try await self.steps(toStore: note, answering: nil, by: author, isFetched: true, &transaction) else {
                 return nil
             }
-            try await federation.steps(toRemember: author, in: &transaction, isLinked: federation.isLinked(author.name))
+            try await federation.steps(toRemember: author, in: &transaction)
             do {
                 try await database.commit(transaction)
             } catch let failure as Failure where failure.code == .statementFailed {
                 // Another server was faster.
+                try await database.catchUp(.local)
             }
         }
         return index.read { $0.federation.post(uri: note.id) }.map { TupleID($0) }
@@ -117,7 +118,6 @@ extension InboxService {
         guard var post = post(from: note, answering: parent, at: uri, by: person) else { return false }
         // The space opens with the first post, and everything that is older than that is deleted.
         try await database.openLimited()
-        if let parent { await database.keep(discussed: parent.id) }
         let answers = try await answers(to: note.id, &transaction)
         let now = clock.now
         // Ids that were made for a thread can be some milliseconds ahead of the tuples' own.
@@ -138,19 +138,17 @@ extension InboxService {
             post.id = TupleID(id)
             transaction.add(.absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: post.id))))
         }
-        let written = transaction.add(.write(post.fields, to: BlogSpaces.limited, lease: Self.postLease))
+        let written = transaction.add(.write(post.fields, to: BlogSpaces.limited))
         let place = id.map { Transaction.Field.value(.id($0)) } ?? written.id
         if let parent {
             let author = AccountName(parent.author)
-            transaction.add(
-                Self.link(place, by: post.user, to: .value(.id(parent.id)), of: author, lease: Self.factLease))
+            transaction.add(Self.link(place, by: post.user, to: .value(.id(parent.id)), of: author))
         } else if let uri {
             announce(answer: place, to: uri, &transaction)
         }
         // False dates could make a cycle of replies. Each reply must have a higher id than its parent.
         for answer in answers.prefix(Self.answersAtOnce) where answer.id > id ?? .max {
-            let (other, lease) = (Transaction.Field.value(.id(answer.id)), lease(ofFactsAbout: answer.id))
-            transaction.add(Self.link(other, by: answer.author, to: place, of: post.user, lease: lease))
+            transaction.add(Self.link(.value(.id(answer.id)), by: answer.author, to: place, of: post.user))
         }
         transaction.add(contentsOf: SeenActivity.steps(for: Self.mark(of: note.id)))
         return true
@@ -221,23 +219,14 @@ extension InboxService {
 
     // MARK: - Facts
 
-    /// The facts about a post stay a little longer than the post.
-    private static let factLease = Timeout.milliseconds(FederationLimits.postMilliseconds + FederationLimits.day)
-
-    func lease(ofFactsAbout post: UInt64) -> Timeout {
-        index.read { $0.isMarkedLocally(post) }
-            ? .milliseconds(FederationLimits.markedPostMilliseconds) : Self.factLease
-    }
-
     /// The step that records a post as a reply to another one.
     private static func link(
-        _ answer: Transaction.Field, by author: AccountName, to post: Transaction.Field, of other: AccountName,
-        lease: Timeout
+        _ answer: Transaction.Field, by author: AccountName, to post: Transaction.Field, of other: AccountName
     ) -> Transaction.Step {
         let fields: [Transaction.Field] = [
             .value(.string("reply")), .value(.name(author)), answer, post, .value(.name(other)),
         ]
-        return .write(space: BlogSpaces.relations, .init(fields), lease: lease)
+        return .write(space: BlogSpaces.relations, .init(fields), lease: .forever)
     }
 }
 

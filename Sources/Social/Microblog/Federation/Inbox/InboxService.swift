@@ -33,12 +33,15 @@ package struct InboxService: BlogService {
         if case .deleteAccount = activity.kind { return try await federation.forget(activity.person.id) }
         for attempt in 1...Self.tries {
             do {
+                var activity = activity
+                activity.person = federation.identify(activity.person)
                 if let transaction = try await transaction(for: activity) { try await federation.run(transaction) }
                 return
             } catch let failure as Failure where failure.code == .statementFailed {
                 // Either the activity was applied before, or the data has changed since this server read it.
                 if try await isKnown(activity.digest) { return }
                 if attempt == Self.tries { throw failure }
+                try await database.catchUp(.local)
             }
         }
     }
@@ -64,28 +67,28 @@ package struct InboxService: BlogService {
         case .delete(let uri): try await delete(uri, by: name, &transaction)
         case .like(let post):
             let fact = Fact.favourite(by: name, post: post.id, author: AccountName(post.author))
-            guard try await add(fact, about: post, &transaction) else { return nil }
-        case .boost(let post):
-            let fact = Fact.boost(by: name, post: post.id, author: AccountName(post.author))
-            guard try await add(fact, about: post, &transaction) else { return nil }
-        case .block(let blocked): block(AccountName(blocked), by: name, &transaction)
+            guard try await add(fact, activity, &transaction) else { return nil }
+        case .boost(let post): guard try await boost(post, activity, &transaction) else { return nil }
+        case .block(let blocked):
+            transaction.block(AccountName(blocked), by: name)
+            transaction.add(contentsOf: Self.steps(toRecord: .block(by: name, AccountName(blocked)), of: activity))
         case .changeProfile: break
         case .deleteAccount: return nil
-        case .undo(let kind, let id): return undo(kind, id: id, activity)
-        case .boostNote(let note): guard try await boost(note, by: name, &transaction) else { return nil }
+        case .undo(let kind, let id): return kind.fact(by: name).map { undo($0, id: id, activity) }
+        case .undoByID(let id): return try await undo(id, activity)
+        case .boostNote(let note): guard try await boost(note, activity, &transaction) else { return nil }
         case .accept(let follower):
             guard try await accept(AccountName(follower), activity, &transaction) else { return nil }
-        case .reject(let follower): reject(AccountName(follower), by: name, &transaction)
+        case .reject(let follower): transaction.endFollow(of: name, by: AccountName(follower))
         case .move(let successor): guard try await move(to: successor, activity, &transaction) else { return nil }
         case .report(let report): guard try await store(report, from: activity.person, &transaction) else { return nil }
         }
         switch activity.kind {
-        // A follow or move has stored the actor already. Deletions often come from unknown actors, and a report comes
+        // A move has stored the actor already. Deletions often come from unknown actors, and a report comes
         // from an instance.
-        case .follow, .move, .delete, .report: break
+        case .move, .delete, .report: break
         default:
-            try await federation.steps(
-                toRemember: activity.person, in: &transaction, isLinked: federation.isLinked(activity.person.name))
+            try await federation.steps(toRemember: activity.person, in: &transaction)
         }
         return SeenActivity.apply(transaction.steps, once: activity.digest, id: activity.id)
     }
@@ -94,10 +97,10 @@ package struct InboxService: BlogService {
 
     /// The time after an `Undo` in which a copy of the ended `Follow` is late, in milliseconds. Senders repeat an
     /// activity within a minute if they got no response.
-    private static let lateMilliseconds: UInt64 = 60_000
+    static let lateMilliseconds: UInt64 = 60_000
 
     /// The digest that records a follow that has just ended.
-    private static func end(ofFollowOf followed: AccountName, by follower: AccountName) -> [UInt8] {
+    static func end(ofFollowOf followed: AccountName, by follower: AccountName) -> [UInt8] {
         SHA256.hash("unfollowed \(follower) \(followed)")
     }
 
@@ -137,7 +140,8 @@ package struct InboxService: BlogService {
         let known = Transaction.TemplateExpression(
             RemoteFollow.template(of: followed.text, by: follower.text))
         let found = try await server.read(fact.template, from: fact.space, timeout: .none, consistency: .local)
-        let isWaiting = try await mustWait(found.tuple?.id, of: followed, by: follower, &transaction)
+        let isHeld = try await hold(follower, of: followed, isNew: found.tuple == nil, &transaction)
+        let isWaiting = try await mustWait(found.tuple?.id, of: followed, by: follower, &transaction) || isHeld
         let follow: BlogTransaction.StepReference
         if found.tuple == nil {
             // Some instances send the very same activity when somebody follows again. Its `SeenActivity` is from the
@@ -154,13 +158,28 @@ package struct InboxService: BlogService {
             let former = transaction.add(.read(space: FederationSpaces.people, known))
             transaction.add(.replace(former, with: record.fields))
         }
-        let person = try await federation.steps(toRemember: activity.person, in: &transaction, isLinked: true)
-        // The actor's lease must be removed before the follow is stored: otherwise, their inbox would be forgotten.
-        if let person { _ = try await server.renew(person, in: FederationSpaces.people, lease: .forever) }
         guard !isWaiting else { return }
         var accept = OutboxEntry(.accept, by: followed.text, isByServer: true)
         (accept.to, accept.uri) = ([follower.text], activity.id)
         transaction.add(accept.step(object: follow.id))
+    }
+
+    /// Makes a follow by a limited actor wait for approval, even if the user accepts everybody else.
+    /// - Returns: whether the follow waits for this reason.
+    private func hold(
+        _ follower: AccountName, of followed: AccountName, isNew: Bool, _ transaction: inout BlogTransaction
+    ) async throws -> Bool {
+        guard isNew else {
+            try await database.catchUp(.local)
+            return index.read { $0.hasAsked(follower, toFollow: followed) }
+        }
+        let record = PersonalRecord(.heldFollower, by: followed, [.name(follower)])
+        transaction.add(.takeIfAny(space: record.kind.space, .init(record.template)))
+        guard index.read({ $0.federation.isLimited(follower) && $0.followers[follower]?[followed] == nil }) else {
+            return false
+        }
+        transaction.add(record.written)
+        return true
     }
 
     /// Whether a follow must wait until the followed person accepts it. Adds a step that fails if the person has just changed their mind.
@@ -209,24 +228,6 @@ package struct InboxService: BlogService {
         return true
     }
 
-    /// A remote actor rejects a local user's follow, or ends it.
-    private func reject(_ follower: AccountName, by name: AccountName, _ transaction: inout BlogTransaction) {
-        let fact = Fact.follow(by: follower, name)
-        transaction.add(.takeIfAny(space: fact.space, .init(fact.template)))
-        transaction.add(Self.endOfFollow(of: name, by: follower))
-    }
-
-    private func block(_ blocked: AccountName, by name: AccountName, _ transaction: inout BlogTransaction) {
-        let fact = Fact.block(by: name, blocked)
-        transaction.add(.takeIfAny(space: fact.space, .init(fact.template)))
-        transaction.add(.write(fact.fields, to: fact.space))
-        for (follower, followed) in [(name, blocked), (blocked, name)] {
-            let follow = Fact.follow(by: follower, followed)
-            transaction.add(.takeIfAny(space: follow.space, .init(follow.template)))
-            transaction.add(Self.endOfFollow(of: followed, by: follower))
-        }
-    }
-
     static func endOfFollow(of followed: AccountName, by follower: AccountName) -> Transaction.Step {
         .takeIfAny(
             space: FederationSpaces.people, .init(RemoteFollow.template(of: followed.text, by: follower.text)))
@@ -235,44 +236,23 @@ package struct InboxService: BlogService {
     // MARK: - Likes and boosts
 
     /// - Returns: false if the person did this before.
-    func add(
-        _ fact: Fact, about post: KnownPost, _ transaction: inout BlogTransaction
-    ) async throws(Failure) -> Bool {
+    private func add(_ fact: Fact, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction)
+        async throws(Failure) -> Bool
+    {
         let found = try await server.read(fact.template, from: fact.space, timeout: .none, consistency: .local)
         guard found.tuple == nil else { return false }
-        if AccountName(post.author).isRemote { await database.keep(discussed: post.id) }
         transaction.add(.absent(space: fact.space, .init(fact.template)))
-        transaction.add(.write(fact.fields, to: fact.space, lease: lease(ofFactsAbout: post)))
+        transaction.add(.write(fact.fields, to: fact.space))
+        transaction.add(contentsOf: Self.steps(toRecord: fact, of: activity))
         return true
     }
 
-    /// The facts about a remote post expire a little later than the post.
-    func lease(ofFactsAbout post: KnownPost) -> Timeout {
-        AccountName(post.author).isRemote
-            ? .milliseconds(FederationLimits.postMilliseconds + FederationLimits.day) : .forever
-    }
-
-    // MARK: - Undoing
-
-    private func undo(_ kind: VerifiedActivity.Kind, id: String, _ activity: VerifiedActivity) -> Transaction? {
+    /// - Returns: false if the person has boosted the post before.
+    func boost(_ post: KnownPost, _ activity: VerifiedActivity, _ transaction: inout BlogTransaction)
+        async throws(Failure) -> Bool
+    {
         let name = AccountName(activity.person.name)
-        var more: [Transaction.Step] = []
-        let fact: Fact
-        switch kind {
-        case .follow(let followed):
-            fact = .follow(by: name, AccountName(followed))
-            more.append(Self.endOfFollow(of: AccountName(followed), by: name))
-            let approval = PersonalRecord(.approvedFollower, by: AccountName(followed), [.name(name)])
-            more.append(.takeIfAny(space: BlogSpaces.own, .init(approval.template)))
-            let end = [Value.bytes(Self.end(ofFollowOf: AccountName(followed), by: name))]
-            more.append(.write(end, to: FederationSpaces.marks, lease: .milliseconds(Self.lateMilliseconds)))
-        case .like(let post): fact = .favourite(by: name, post: post.id, author: AccountName(post.author))
-        case .boost(let post): fact = .boost(by: name, post: post.id, author: AccountName(post.author))
-        case .block(let blocked): fact = .block(by: name, AccountName(blocked))
-        case .post, .edit, .delete, .changeProfile, .deleteAccount, .undo, .boostNote, .accept, .reject, .move, .report:
-            return nil
-        }
-        let taken = Transaction.Guard.take(space: fact.space, .init(fact.template))
-        return SeenActivity.undo(taken, more, once: activity.digest, id: id)
+        if activity.isClosed { transaction.set(.record(.closedBoost(of: post.id, by: name))) }
+        return try await add(.boost(by: name, post: post.id, author: AccountName(post.author)), activity, &transaction)
     }
 }

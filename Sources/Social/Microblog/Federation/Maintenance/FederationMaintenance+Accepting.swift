@@ -22,7 +22,10 @@ extension FederationMaintenance {
                 steps.append(.replace(.guard, with: rest.fields))
             }
             for follow in follows {
-                guard let follower = follow.tuple.fields[1].name, follower.isRemote else { continue }
+                guard let follower = follow.tuple.fields[1].name, follower.isRemote,
+                    // A limited actor still waits.
+                    !index.read({ $0.hasAsked(follower, toFollow: record.by) })
+                else { continue }
                 let link = RemoteFollow.template(of: record.by.text, by: follower.text)
                 let stored = try await server.read(
                     link, from: FederationSpaces.people, timeout: .none, consistency: .local)

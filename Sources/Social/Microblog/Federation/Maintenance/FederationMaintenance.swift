@@ -7,12 +7,31 @@ struct FederationMaintenance: BlogService {
     let database: BlogDatabase
     let federation: FederationService
     let federationAdmin: FederationAdmin
+    let featureLevel: @Sendable () -> UInt32
 
     /// Runs until the task is cancelled: makes the key and names the cluster after federation was turned on, rejects
     /// remote followers after it was turned off, and keeps the numbers of remote actors, remote posts and seen
     /// activities within their limits.
     func run() async {
-        var (nextPruning, pauses) = (ContinuousClock.now, BackOff(from: .seconds(1), upTo: .seconds(4)))
+        // Pruning can take minutes, and suspensions and moves must not wait for it.
+        async let pruning: Void = keepPruning()
+        await keepMaintaining()
+        await pruning
+    }
+
+    private func keepPruning() async {
+        while !Task.isCancelled {
+            guard index.isCurrent, federation.setting != nil else {
+                await waitForSetting()
+                continue
+            }
+            let isDone = await log.attempt(to: "prune remote data") { try await prune(at: clock.now) } != nil
+            await Task.pause(for: .seconds(isDone ? 600 : 30))
+        }
+    }
+
+    private func keepMaintaining() async {
+        var pauses = BackOff(from: .seconds(1), upTo: .seconds(4))
         while !Task.isCancelled {
             guard index.isCurrent, let setting = federation.setting else {
                 await waitForSetting()
@@ -25,11 +44,6 @@ struct FederationMaintenance: BlogService {
                 log.record(error, failingTo: "run the maintenance of federation")
                 // The cluster does not announce the end of an overload, so wait longer each time.
                 await Task.pause(for: pauses.next())
-            }
-            if ContinuousClock.now >= nextPruning,
-                await log.attempt(to: "prune remote data", { try await prune(at: clock.now) }) != nil
-            {
-                nextPruning = .now + .seconds(600)
             }
             // No event announces this maintenance. Checking for it costs no message to another server.
             let isBusy = setting.state == .on || index.read { !$0.federation.followers.isEmpty }
@@ -59,12 +73,11 @@ struct FederationMaintenance: BlogService {
         if isRealSite, federation.setting?.state == .on { _ = try await makeKey() }
         if isRealSite, federation.setting?.state == .off { try await dismissFollowers() }
         for id in index.read(\.federation.rules.imports) { try await federationAdmin.finishImport(id) }
-        try await forgetBlockedPeople()
+        try await federationAdmin.settleSuspensions()
         if isRealSite, federation.setting?.state == .on {
             try await acceptWaitingFollowers()
             try await moveFollows()
         }
-        try await renewPeople()
         try await limitPosts()
     }
 
@@ -112,68 +125,24 @@ struct FederationMaintenance: BlogService {
                 followers.map { (followed: name, follower: $0, follow: $1) }
             }.prefix(Self.followsAtOnce)
         }
-        guard !follows.isEmpty else { return }
-        var steps: [Transaction.Step] = []
-        for (name, follower, follow) in follows {
-            let record = RemoteFollow(of: name.text, by: follower.text, id: follow.id)
-            let fact = Fact.follow(by: follower, name)
-            var entry = OutboxEntry(.reject, by: name.text, isByServer: true, object: follow.tuple)
-            (entry.to, entry.uri) = ([follower.text], follow.id)
-            steps += [
-                .take(space: FederationSpaces.people, .init(exactly: record.fields)),
-                .takeIfAny(space: fact.space, .init(fact.template)), entry.step(),
-            ]
-        }
-        try await database.commit(BlogTransaction(steps, federating: .nothing))
-    }
-
-    // MARK: - People
-
-    private func forgetBlockedPeople() async throws {
-        guard index.read(\.federation.mayHaveBlockedActors) else { return }
-        let (blocks, find) = index.read { ($0.federation.blocks, $0.federation.blockedPeople) }
-        let people = find(100)
-        if people.isEmpty { index.change { $0.federation.noteNobodyBlocked(at: blocks) } }
-        for person in people { try await federation.forget(person.id) }
-    }
-
-    /// Gives a lease to remote actors whom no follow links to a local user any more. Without one, they would stay for
-    /// ever.
-    private func renewPeople() async throws {
-        guard index.read(\.federation.hasMaintenance) else { return }
-        var maintenance: (unlinked: [FederationIndex.Known], lost: [RemotePerson]) = ([], [])
-        index.change { maintenance = $0.federation.takeMaintenance() }
-        // All servers have the same maintenance at the same time, so all of them fail if there is no leader then. The
-        // rest must be done later: otherwise, some actors would stay for ever, and others would get no more posts.
-        defer {
-            if !maintenance.unlinked.isEmpty || !maintenance.lost.isEmpty {
-                index.change { $0.federation.putBack(maintenance) }
-            }
-        }
-        while let known = maintenance.unlinked.last {
-            let lease = Timeout.milliseconds(FederationLimits.personMilliseconds)
-            _ = try await server.renew(TupleID(known.tuple), in: FederationSpaces.people, lease: lease)
-            maintenance.unlinked.removeLast()
-        }
-        // The lease came too late, because the person followed somebody again at that moment. Or their posts stay longer than they did. If somebody
-        // else has the name now, the former owner must not take it back.
-        while let person = maintenance.lost.last {
-            let name = AccountName(person.name)
-            let isMissed = index.read { $0.hasPosts(by: name) || $0.federation.isLinked(name) }
-            if isMissed, !federation.isBlocked(person), federation.person(name) == nil {
-                try await federation.remember(person)
-            }
-            maintenance.lost.removeLast()
-        }
+        try await database.reject(follows)
     }
 
     // MARK: - Limits
 
-    /// Prunes the oldest remote data that exceeds a limit. Writes nothing otherwise.
+    /// Deletes the remote data that has expired or exceeds a limit. Writes nothing otherwise.
     /// - Parameter now: milliseconds since 1970.
     func prune(at now: UInt64) async throws {
-        for id in index.read(\.peopleToForget) { _ = try await server.take(TupleID(id), from: FederationSpaces.people) }
-        let marks = Template([.type(.bytes)])
+        try await removeLeases()
+        try await federationAdmin.purgeSuspended(at: now)
+        try await sweepPosts(retentionLimits(), at: now)
+        try await sweepPeople(at: now)
+        try await federationAdmin.outbox.noteDelayedMessages(at: now)
+        for marks in [Template([.type(.bytes)]), InboxService.undoRecords] { try await limit(marks) }
+        try await pruneOutbox(at: now)
+    }
+
+    private func limit(_ marks: Template) async throws {
         let count = Int(clamping: try await server.count(marks, in: FederationSpaces.marks, consistency: .local).count)
         var excess = count - FederationLimits.marks
         while excess > 0 {
@@ -182,7 +151,10 @@ struct FederationMaintenance: BlogService {
             guard taken > 0 else { break }
             excess -= taken
         }
-        // Users can write outbox entries that never expire. None is delivered after a week.
+    }
+
+    /// Users can write outbox entries that never expire. None is delivered after a week.
+    private func pruneOutbox(at now: UInt64) async throws {
         let old = Page(limit: 1, before: clock.firstID(at: now - min(now, 2 * FederationLimits.outboxMilliseconds)))
         guard
             try await !server.readAll(
@@ -191,18 +163,5 @@ struct FederationMaintenance: BlogService {
         else { return }
         let page = Page(limit: Limits.pageTuples, before: old.before)
         while try await server.takeAll(OutboxEntry.template, from: FederationSpaces.out, page: page).more {}
-    }
-}
-
-extension BlogIndex.State {
-    /// The tuples of remote actors beyond the limit. Actors who are linked to local users stay, and authors of stored
-    /// posts are dropped last.
-    fileprivate var peopleToForget: [UInt64] {
-        let excess = federation.people.count - FederationLimits.people
-        guard excess > 0 else { return [] }
-        let strangers = federation.people.filter { !federation.isLinked($0.key) }.map { name, known in
-            (tuple: known.tuple, isAuthor: hasPosts(by: name) ? 1 : 0, fetched: known.account.remote?.fetched ?? 0)
-        }
-        return strangers.sorted { ($0.isAuthor, $0.fetched) < ($1.isAuthor, $1.fetched) }.prefix(excess).map(\.tuple)
     }
 }

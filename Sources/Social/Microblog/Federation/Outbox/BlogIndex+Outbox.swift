@@ -1,3 +1,4 @@
+import Sodium
 import Federation
 import TupleSpace
 
@@ -25,9 +26,21 @@ extension BlogIndex.State {
         guard !limited.isBackfilled, !isPrivate(topic: limited.topic) else { return false }
         switch limited.visibility {
         case .public, .unlisted: return true
-        // Followers-only posts are no longer delivered once anybody can become a follower without approval.
-        case .private: return sharedPosts.contains(post) && requests.approves(author)
-        case .direct: return limited.audience.contains(where: \.isRemote)
+        case .private, .direct: return reachesRemoteFollowers(post) || limited.audience.contains(where: \.isRemote)
+        }
+    }
+
+    /// Whether a followers-only post goes to remote followers. It no longer does once anybody can follow without approval.
+    func reachesRemoteFollowers(_ post: UInt64) -> Bool {
+        sharedPosts.contains(post) && author(ofPost: post).map(requests.approves) == true
+    }
+
+    /// See `OutboxEntry.seal`.
+    var outboxSeal: UInt64? {
+        settings.secret.map {
+            SHA256.authenticationCode(of: Array("outbox".utf8), key: $0).prefix(7).reduce(UInt64(0)) {
+                $0 << 8 | UInt64($1)
+            }
         }
     }
 
@@ -40,8 +53,8 @@ extension BlogIndex.State {
         let limited = limited[post]
         switch limited?.visibility ?? .public {
         case .public, .unlisted: break
-        case .private: guard sharedPosts.contains(post) else { return false }
-        case .direct: guard limited?.audience.contains(where: \.isRemote) ?? false else { return false }
+        case .private where sharedPosts.contains(post): break
+        case .private, .direct: guard limited?.audience.contains(where: \.isRemote) ?? false else { return false }
         }
         let topic = limited?.topic ?? topics.key(of: place.topic)
         guard isPrivate(topic: topic) else { return true }
@@ -57,8 +70,10 @@ extension BlogIndex.State {
     func outboxSteps(for action: LocalAction, by person: AccountName?, isByServer: Bool) -> [Transaction.Step] {
         func makeEntry(_ action: OutboxEntry.Action, by name: AccountName? = nil, on id: TupleID? = nil) -> OutboxEntry
         {
-            OutboxEntry(
+            var entry = OutboxEntry(
                 action, by: (name ?? person)?.text ?? "", isByServer: isByServer, object: id?.rawValue ?? 0)
+            if !isByServer { entry.seal = outboxSeal }
+            return entry
         }
         func profile(of name: AccountName) -> OutboxEntry { makeEntry(.profile, by: name, on: accounts[name.key]?.id) }
         switch action {
@@ -72,7 +87,7 @@ extension BlogIndex.State {
             // Nobody else may learn that there was such a post. Its id tells when it was written.
             if let visibility = limited.visibility(of: id.rawValue), visibility.isClosed {
                 entry.to = remoteUsers(whoHave: id.rawValue).map(\.text)
-                entry.isForFollowers = visibility == .private
+                entry.isForFollowers = sharedPosts.contains(id.rawValue)
                 if entry.to.isEmpty, !entry.isForFollowers { return [] }
             }
             return [entry.step()]
@@ -117,8 +132,8 @@ extension BlogIndex.State {
         guard let post, !post.isBackfilled, isLocal(post.user) else { return false }
         switch post.visibility {
         case .public, .unlisted: break
-        case .private: guard post.limited?.isShared ?? false, requests.approves(post.user) else { return false }
-        case .direct: guard post.limited?.audience.contains(where: \.isRemote) ?? false else { return false }
+        case .private where post.limited?.isShared == true && requests.approves(post.user): break
+        case .private, .direct: guard post.limited?.audience.contains(where: \.isRemote) ?? false else { return false }
         }
         return topicRights.isEmpty || !isPrivate(topic: TopicTable.key(post.topic))
     }
@@ -128,8 +143,8 @@ extension BlogIndex.State {
         switch fact {
         case .favourite(_, _, let author): return author.isRemote ? isUndone ? .undoLike : .like : nil
         case .boost(_, let post, _):
-            // If the post is gone, other instances still have to learn that the boost is undone.
-            guard posts[post] == nil ? isUndone : isForAll(post) else { return nil }
+            // If the post is gone or hidden, other instances still have to learn that the boost is undone.
+            guard author(ofPost: post).map(isSuspended) ?? true ? isUndone : isForAll(post) else { return nil }
             return isUndone ? .undoBoost : .boost
         case .block(_, let other): return other.isRemote ? isUndone ? .undoBlock : .block : nil
         case .follow(let follower, let followed):

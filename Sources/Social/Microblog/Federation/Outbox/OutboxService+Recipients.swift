@@ -2,19 +2,50 @@ import Federation
 import TupleSpace
 
 extension OutboxService: Recipients {
-    package func hosts(for entry: OutboxEntry) -> Set<String> { index.read { $0.hosts(for: entry) } }
+    package func hosts(for entry: OutboxEntry) -> Set<String> {
+        let audience = index.read { $0.resolvedAudience(of: entry) }
+        // There may be thousands of instances, and readers must get the index's lock in between.
+        let batches = Array(Set(audience.inboxes.hosts).union(audience.named.keys)).batches(of: 100)
+        return Set(
+            batches.flatMap { hosts in
+                index.read { state in hosts.filter { !state.recipients(of: entry, audience, at: $0, limit: 1).isEmpty }
+                }
+            })
+    }
 
     package func isRecipient(_ host: String, of entry: OutboxEntry) -> Bool {
-        index.read { !$0.recipients(of: entry, at: host, limit: 1).isEmpty }
+        index.read { !$0.recipients(of: entry, $0.resolvedAudience(of: entry), at: host, limit: 1).isEmpty }
     }
+
+    /// The inboxes on other hosts that get one activity for an instance. Without a limit, its actors could aim any number
+    /// of requests at a victim.
+    private static let foreignInboxes = 20
 
     /// The actors of one instance to whose inboxes an activity goes. If they share an inbox, this is only one of them.
     package func addressees(of entry: OutboxEntry, at host: String) -> [RemotePerson] {
-        var inboxes: Set<String> = []
-        return index.read { $0.recipients(of: entry, at: host) }.filter {
-            inboxes.insert($0.sharedInbox ?? $0.inbox).inserted
+        var (inboxes, foreign) = (Set<String>(), 0)
+        return index.read { $0.recipients(of: entry, $0.resolvedAudience(of: entry), at: host) }.filter {
+            let inbox = $0.sharedInbox ?? $0.inbox
+            guard inboxes.insert(inbox).inserted else { return false }
+            guard RemotePerson.host(of: inbox) != host else { return true }
+            foreign += 1
+            return foreign <= Self.foreignInboxes
         }
     }
+
+    /// Whether a followers-only post goes to remote followers, and not only to the people whom it names.
+    package func reachesRemoteFollowers(_ post: TupleID) -> Bool {
+        index.read { $0.reachesRemoteFollowers(post.rawValue) }
+    }
+}
+
+/// The actors who may get an activity.
+private struct ResolvedAudience {
+    /// By instance, the actors who get the activity by name.
+    var named: [String: [RemotePerson]]
+    /// The author's followers, all known actors, or nobody.
+    var inboxes: InboxTable
+    var isEverybody: Bool
 }
 
 extension BlogIndex.State {
@@ -36,11 +67,13 @@ extension BlogIndex.State {
             guard author.text == entry.person else { return Audience() }
             if let limited = limited[post], limited.visibility.isClosed {
                 guard isSent(post) else { return Audience() }
-                return Audience(hasFollowers: limited.visibility == .private, names: Array(limited.audience))
+                return Audience(hasFollowers: reachesRemoteFollowers(post), names: Array(limited.audience))
             }
             let claims = claims(of: post)
             let others = [claims?.parent?.author, claims?.quoted.flatMap(author(ofPost:))].compactMap { $0 }
-            return Audience(hasFollowers: true, names: (federation.mentions[post] ?? []) + others)
+            let mentioned = (federation.mentions[post] ?? []).compactMap { federation.account(handle: $0)?.name }
+            return Audience(
+                hasFollowers: true, names: mentioned + others + (entry.action == .edit ? holders(of: post) : []))
         case .boost, .undoBoost:
             return Audience(hasFollowers: true, names: [author(ofPost: entry.post)].compactMap { $0 })
         case .like, .undoLike: return Audience(names: [author(ofPost: entry.post)].compactMap { $0 })
@@ -49,6 +82,29 @@ extension BlogIndex.State {
             return Audience(hasFollowers: true, names: entry.to.map { AccountName($0) })
         case .delete, .deleteAccount: return Audience(isEverybody: true)
         case .deleting, .follow, .undoFollow, .block, .undoBlock, .accept, .reject, .report: return Audience()
+        }
+    }
+
+    /// The actors whose instances have a copy of a post, whether or not they follow its author: they reacted to it, or an
+    /// earlier version mentioned them. A few of each instance are enough.
+    private func holders(of post: UInt64) -> [AccountName] {
+        var names = (marks.all(.boost, on: post) + marks.all(.favourite, on: post)).map { people[Int($0.person)].name }
+        marks.forEachAnswer(to: post, newestFirst: false) { reply in
+            if let name = author(ofPost: reply) { names.append(name) }
+            return true
+        }
+        edits(of: post).forEach(newestFirst: false) { edit in
+            guard case .edit(_, _, let message, _)? = facts[edit] else { return true }
+            for case .handle(let name, let host) in MessagePart.parts(of: message) {
+                names.append(AccountName("\(name)@\(host)"))
+            }
+            return true
+        }
+        var counts: [Substring: Int] = [:]
+        return names.filter { name in
+            guard let host = name.host else { return false }
+            counts[host, default: 0] += 1
+            return counts[host, default: 0] <= 3
         }
     }
 
@@ -95,11 +151,11 @@ extension BlogIndex.State {
         guard let author = author(ofPost: post) else { return false }
         // The author's instance may have sent the post to several others.
         if federation.posts[post] != nil { return true }
-        guard !blocks(author, name) else { return false }
+        guard !blocks(author, name), !federation.isSuspended(name) else { return false }
         if isPublic(post) { return true }
         guard limited.visibility(of: post)?.isClosed ?? false, mayBeFederated(post) else { return false }
         return isAddressed(by: post, name)
-            || limited.visibility(of: post) == .private && followers[author]?[name] != nil
+            || sharedPosts.contains(post) && followers[author]?[name] != nil
     }
 
     /// Whether a remote actor followed the activity's author before the activity. Pending follow requests do not count.
@@ -107,69 +163,54 @@ extension BlogIndex.State {
         beginning(ofFollowOf: AccountName(entry.person), by: name).map { $0 < entry.id } ?? false
     }
 
-    func hosts(for entry: OutboxEntry) -> Set<String> {
-        let isReached = isReached(by: entry)
-        func hosts(_ names: some Sequence<AccountName>) -> Set<String> {
-            names.reduce(into: []) { hosts, name in
-                guard let person = federation.account(named: name)?.remote, !hosts.contains(person.host) else { return }
-                if isReached(person) { hosts.insert(person.host) }
-            }
-        }
-        if let named = named(by: entry) { return hosts(named) }
-        let audience = audience(of: entry)
-        if audience.isEverybody {
-            return Set(
-                federation.hosts.lazy.filter { host, people in
-                    people.values.contains { $0 < entry.id } && !federation.isBlocked(host)
-                }.map(\.key))
-        }
-        guard audience.hasFollowers else { return hosts(audience.names) }
-        let followers = (federation.followers[AccountName(entry.person)] ?? [:]).keys.lazy.filter {
-            isFollower($0, before: entry)
-        }
-        return hosts(audience.names).union(hosts(followers))
+    fileprivate func resolvedAudience(of entry: OutboxEntry) -> ResolvedAudience {
+        let audience = named(by: entry).map { Audience(names: $0) } ?? audience(of: entry)
+        let followers = audience.hasFollowers ? federation.followerInboxes[AccountName(entry.person)] : nil
+        return ResolvedAudience(
+            named: Dictionary(
+                grouping: audience.names.compactMap { federation.account(named: $0)?.remote }, by: \.host),
+            inboxes: audience.isEverybody ? federation.inboxes : followers ?? InboxTable(),
+            isEverybody: audience.isEverybody)
     }
 
-    /// The actors of one instance who receive an activity.
-    func recipients(of entry: OutboxEntry, at host: String, limit: Int = .max) -> [RemotePerson] {
-        guard let people = federation.hosts[host], !people.isEmpty else { return [] }
-        let (named, audience, isReached) = (named(by: entry), audience(of: entry), isReached(by: entry))
-        let names = Set((named ?? audience.names).compactMap { federation.account(named: $0)?.name })
-        let hasFollowers = named == nil && audience.hasFollowers
-        guard hasFollowers || named == nil && audience.isEverybody else {
-            // A large instance has thousands of actors, and this is asked for each activity that may wait for it.
-            let known = names.lazy.filter { people[$0] != nil }.compactMap { federation.account(of: $0)?.remote }
-            return Array(known.filter(isReached).prefix(limit))
-        }
-        func isMeant(_ name: AccountName, since tuple: UInt64) -> Bool {
-            if names.contains(name) { return true }
-            if named == nil, audience.isEverybody { return tuple < entry.id }
-            return hasFollowers && isFollower(name, before: entry)
-        }
-        return Array(
-            people.lazy.filter { isMeant($0.key, since: $0.value) }.compactMap {
-                federation.account(of: $0.key)?.remote
+    /// The actors of one instance who receive an activity: those whom it names, and one more for each inbox.
+    fileprivate func recipients(of entry: OutboxEntry, _ audience: ResolvedAudience, at host: String, limit: Int = .max)
+        -> [RemotePerson]
+    {
+        guard !federation.isBlocked(host) else { return [] }
+        var found = (audience.named[host] ?? []).filter { isReached($0, by: entry) }
+        for group in audience.inboxes.groups(at: host) {
+            guard found.count < limit else { break }
+            for name in group {
+                guard
+                    audience.isEverybody
+                        ? (federation.people[name]?.tuple ?? .max) < entry.id : isFollower(name, before: entry),
+                    let person = federation.people[name]?.account.remote, isReached(person, by: entry)
+                else { continue }
+                found.append(person)
+                break
             }
-            .filter(isReached).prefix(limit))
+        }
+        return found
     }
 
-    /// Returns a test whether anything may pass between the activity's author and a remote actor.
-    private func isReached(by entry: OutboxEntry) -> (RemotePerson) -> Bool {
-        let person = AccountName(entry.person)
-        // The other instance must learn of the block itself.
+    /// Whether an activity may go to an actor whose instance is not blocked.
+    private func isReached(_ other: RemotePerson, by entry: OutboxEntry) -> Bool {
+        // The instance of a suspended actor must learn that a follow has ended.
+        if [.reject, .undoFollow].contains(entry.action) { return true }
+        // The other instance must learn of the block itself, and of everything that is taken back.
         let isDespiteBlock =
-            [.block, .undoBlock, .undoFollow, .reject, .deleteAccount].contains(entry.action)
-            || entry.action == .delete && !entry.isForFollowers
-        return { other in
-            !federation.isBlocked(other) && (isDespiteBlock || !blocks(person, AccountName(other.name)))
-        }
+            [.block, .undoBlock, .undoLike, .deleteAccount].contains(entry.action)
+            || entry.action == .delete && !entry.isForFollowers || entry.action == .move && !entry.to.isEmpty
+        return !federation.isBlocked(other)
+            && (isDespiteBlock || !blocks(AccountName(entry.person), AccountName(other.name)))
     }
 
     /// Whether one of two people blocks the other. This has no exception for moderators.
     func blocks(_ name: AccountName, _ other: AccountName) -> Bool {
         func isBlocked(_ other: AccountName, by name: AccountName) -> Bool {
             guard let place = numbers[name].map(Int.init) else { return false }
-            return people[place].blocked[other] != nil || people[place].blockedHosts.contain(other)
+            return people[place].blocked[other] != nil || people[place].blockedHosts.contain(other, federation)
         }
         return isBlocked(other, by: name) || isBlocked(name, by: other)
     }

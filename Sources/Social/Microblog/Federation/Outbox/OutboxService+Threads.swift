@@ -14,7 +14,9 @@ extension OutboxService {
             let isForAll = state.canRead(nil)
             var (answers, rest) = ([TupleID](), Self.examinedAnswers)
             state.marks.forEachAnswer(to: post.rawValue, newestFirst: false) { answer in
-                if isForAll(answer) { answers.append(TupleID(answer)) }
+                if isForAll(answer), !state.isUnwelcome(answer, below: post.rawValue) {
+                    answers.append(TupleID(answer))
+                }
                 rest -= 1
                 return rest > 0 && answers.count < limit
             }

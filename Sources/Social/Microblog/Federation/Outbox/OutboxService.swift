@@ -58,7 +58,14 @@ package struct OutboxService: BlogService {
             continuation.finish()
         }
         continuation.onTermination = { _ in listening.cancel() }
-        return (stored.compactMap { OutboxEntry($0) }, hosts, late, news)
+        return (stored.compactMap(entry), hosts, late, news)
+    }
+
+    /// The entry in a tuple, without a seal that a user's program has made up.
+    private func entry(in stored: StoredTuple) -> OutboxEntry? {
+        guard var entry = OutboxEntry(stored) else { return nil }
+        if entry.seal != nil, entry.seal != index.read(\.outboxSeal) { entry.seal = nil }
+        return entry
     }
 
     /// - Parameter newest: the last activity that the scheduler knows already.
@@ -77,7 +84,7 @@ package struct OutboxService: BlogService {
                     guard Self.isHeard(news.yield(.removed(event.tuple.id.rawValue))) else { return }
                     continue
                 }
-                guard event.tuple.id > newest, let entry = OutboxEntry(event.tuple) else { continue }
+                guard event.tuple.id > newest, let entry = entry(in: event.tuple) else { continue }
                 guard Self.isHeard(news.yield(.written(entry))) else { return }
             }
         }
@@ -212,10 +219,10 @@ package struct OutboxService: BlogService {
     package func unknownPeople(in post: TupleID) -> [AccountName] {
         index.read { state in
             guard state.isSent(post.rawValue) else { return [] }
-            let here = state.federation.site?.host
+            let site = state.federation.site
             return (state.federation.mentions[post.rawValue] ?? []).filter { name in
                 state.federation.account(named: name) == nil && !state.federation.isBlocked(name.text)
-                    && name.host.map { $0.lowercased() != here } ?? false
+                    && name.host.map { site?.owns($0) != true } ?? false
             }
         }
     }

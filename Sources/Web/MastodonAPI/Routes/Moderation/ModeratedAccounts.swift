@@ -47,6 +47,10 @@ extension MastodonAPI {
                     if path == "unsuspend" { throw APIError.notAllowed }
                     return call.respond(call.entities.moderatedAccount(account))
                 }
+                guard account.remote == nil else {
+                    try await microblog.federationAdmin.suspend(account.name, false, reason: "", by: user)
+                    return call.respond(call.entities.moderatedAccount(try call.account()))
+                }
                 let changed = try await microblog.accounts.setStanding(.active, of: account.name, by: user).account
                 return call.respond(call.entities.moderatedAccount(changed))
             }
@@ -83,9 +87,10 @@ extension MastodonAPI {
         switch type {
         case "suspend" where account.remote != nil:
             try await microblog.federationAdmin.suspend(account.name, true, reason: text, by: user)
+            try await microblog.moderation.resolveReports(about: account.name, by: user)
         case "silence" where account.remote != nil:
             try await microblog.federationAdmin.change(
-                account.name.text, RuleChange(.limit, comment: text.isEmpty ? nil : text), by: .user(user))
+                account.handle.text, RuleChange(.limit, comment: text.isEmpty ? nil : text), by: .user(user))
         case "suspend", "disable":
             // The decision is about everything that was reported.
             _ = try await microblog.moderation.suspend(account.name, by: user, reason: text)

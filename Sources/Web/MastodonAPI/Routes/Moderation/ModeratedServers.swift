@@ -25,9 +25,9 @@ extension MastodonAPI {
             let account = try call.account()
             // Local users are never limited. A rule for the whole instance stays.
             if account.remote != nil,
-                try await microblog.federationAdmin.rule(for: account.name.text)?.rule.kind == .limit
+                try await microblog.federationAdmin.rule(for: account.handle.text)?.rule.kind == .limit
             {
-                try await microblog.federationAdmin.removeRule(for: account.name.text, by: user)
+                try await microblog.federationAdmin.removeRule(for: account.handle.text, by: user)
             }
             return call.respond(call.entities.moderatedAccount(account))
         }

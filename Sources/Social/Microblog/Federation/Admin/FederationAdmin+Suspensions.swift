@@ -1,0 +1,111 @@
+import Federation
+import TupleSpace
+
+/// The work that follows a block. The index hides the blocked actors at once; their data is deleted after 30 days.
+extension FederationAdmin {
+    /// Tells local users of their lost follows, rejects suspended followers, and notes since when each actor is blocked.
+    /// That note comes last, so all servers may do this at once, and an interrupted pass is repeated.
+    func settleSuspensions() async throws {
+        let names = index.read(\.federation.suspensions.unsettled).sorted()
+        guard !names.isEmpty else { return }
+        var losses: [Loss: (followers: Int, followed: Int)] = [:]
+        for batch in names.batches(of: 500) { index.read { $0.addLosses(of: batch, to: &losses) } }
+        for (loss, count) in losses {
+            try await database.tell(
+                loss.user,
+                .severed(target: loss.target, rule: loss.rule, followers: count.followers, followed: count.followed))
+        }
+        for batch in names.batches(of: 100) {
+            for follows in index.read({ $0.followsToReject(by: batch) }).batches(of: 100) {
+                try await database.reject(follows)
+            }
+            var transaction = BlogTransaction(federating: .nothing)
+            index.read { state in
+                for name in batch where state.federation.suspensions.unsettled.contains(name) {
+                    guard var person = state.federation.people[name]?.account.remote else { continue }
+                    person.blockedSince = person.blockedSince == nil ? clock.now : nil
+                    transaction.replace(
+                        RemotePerson.template(id: person.id), in: FederationSpaces.people, with: person.fields)
+                }
+            }
+            try await database.commitUnlessChanged(transaction)
+        }
+    }
+
+    /// Deletes the data of actors whose block can no longer be lifted without loss.
+    /// - Parameter now: milliseconds since 1970.
+    func purgeSuspended(at now: UInt64) async throws {
+        // A restore may have brought back a block that was lifted, so it starts the 30 days again.
+        guard await federation.isRealSite() else { return }
+        let restored = index.read { $0.settings.origin?.origin.restored } ?? 0
+        for name in index.read(\.federation.suspensions.hidden).sorted() {
+            let isDue = index.read { state in
+                guard let person = state.federation.people[name]?.account.remote, let since = person.blockedSince else {
+                    return false
+                }
+                // The rule for a handle may be meant for another account that has it.
+                if !state.federation.rules.blocks(person.host), state.federation.isShared(handle: person.handle) {
+                    return false
+                }
+                return max(since, restored) + FederationLimits.suspensionMilliseconds <= now
+                    && state.federation.rules.blocks(person)
+                    && (state.hasPosts(by: name) || state.hasReacted(name) || state.federation.isLinked(name))
+            }
+            if isDue { try await federation.deleteData(of: name) }
+        }
+    }
+}
+
+/// A local user who loses follows by a rule.
+private struct Loss: Hashable {
+    var user: AccountName
+    var target: String
+    var rule: UInt64
+}
+
+extension BlogIndex.State {
+    fileprivate func addLosses(
+        of names: ArraySlice<AccountName>, to losses: inout [Loss: (followers: Int, followed: Int)]
+    ) {
+        for name in names where federation.isLinked(name) {
+            guard let block = federation.people[name]?.account.remote.flatMap(federation.rules.block) else { continue }
+            func loss(of user: AccountName) -> Loss {
+                Loss(user: user, target: block.rule.host, rule: block.id.rawValue)
+            }
+            for user in federation.followed[name] ?? [] where followers[user]?[name] != nil {
+                losses[loss(of: user), default: (0, 0)].followers += 1
+            }
+            for user in (followers[name] ?? [:]).keys { losses[loss(of: user), default: (0, 0)].followed += 1 }
+        }
+    }
+
+    /// An instance that still gets posts for its other users would show them to a suspended follower, too.
+    fileprivate func followsToReject(by names: ArraySlice<AccountName>) -> [BlogDatabase.IncomingFollow] {
+        names.flatMap { name -> [BlogDatabase.IncomingFollow] in
+            guard let person = federation.people[name]?.account.remote, federation.rules.blocks(person),
+                !federation.rules.blocks(person.host)
+            else { return [] }
+            return (federation.followed[name] ?? []).compactMap { user in
+                federation.followers[user]?[name].map { (user, name, $0) }
+            }
+        }
+    }
+}
+
+extension BlogDatabase {
+    typealias IncomingFollow = (followed: AccountName, follower: AccountName, follow: FederationIndex.Follow)
+
+    /// Ends follows by remote actors, and sends each of them a `Reject`.
+    func reject(_ follows: some Sequence<IncomingFollow>) async throws {
+        var transaction = BlogTransaction(federating: .nothing)
+        for (name, follower, follow) in follows {
+            let fact = Fact.follow(by: follower, name)
+            var entry = OutboxEntry(.reject, by: name.text, isByServer: true, object: follow.tuple)
+            (entry.to, entry.uri) = ([follower.text], follow.id)
+            transaction.add(
+                .take(space: FederationSpaces.people, .init(RemoteFollow.template(of: name.text, by: follower.text))))
+            transaction.add(contentsOf: [.takeIfAny(space: fact.space, .init(fact.template)), entry.step()])
+        }
+        if !transaction.steps.isEmpty { try await commit(transaction) }
+    }
+}

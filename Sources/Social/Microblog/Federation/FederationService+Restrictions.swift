@@ -1,0 +1,66 @@
+import Federation
+import TupleSpace
+
+/// Passes blocks, mutes, notes and rules on to another account of the same person.
+extension FederationService {
+    enum Restriction: String, CaseIterable { case block, mute, note }
+
+    /// Copies what local users have set for one account. Hundreds may have, so this takes several transactions, and can
+    /// be repeated after a failure.
+    func copy(_ kind: Restriction, of old: AccountName, to new: AccountName) async throws {
+        let template =
+            kind == .note ? Template.strings(kind.rawValue, nil, old.text, nil) : .strings(kind.rawValue, nil, old.text)
+        let names = Set(try await database.readAll(template, from: BlogSpaces.own).compactMap(\.tuple.fields[1].name))
+        for batch in names.subtracting([new]).sorted().batches(of: 100) {
+            var transaction = BlogTransaction(federating: .nothing)
+            index.read { state in
+                for name in batch where state.isLocal(name) {
+                    state.addSteps(toCopy: kind, by: name, of: old, to: new, &transaction)
+                }
+            }
+            if !transaction.steps.isEmpty { try await database.commit(transaction) }
+        }
+    }
+
+    /// Adds the steps that give a handle the rule of another one, unless it has a rule of its own.
+    /// - Returns: the rule that is copied.
+    @discardableResult
+    func steps(toCopyRuleOf old: RemotePerson, to new: RemotePerson, _ transaction: inout BlogTransaction) -> HostRule?
+    {
+        let rules = index.read { state in [old, new].map { state.federation.rules.all[$0.handle.lowercased()]?.rule } }
+        guard var rule = rules[0], rules[1] == nil else { return nil }
+        // An actor who moves again and again must leave room for the admins' rules.
+        guard old.id == new.id || index.read(\.federation.rules.all.count) < FederationLimits.rules / 2 else {
+            return nil
+        }
+        rule.host = new.handle.lowercased()
+        transaction.add(.absent(space: FederationSpaces.rules, .init(FederationAdmin.template(for: rule.host))))
+        transaction.add(.write(rule.fields, to: FederationSpaces.rules))
+        return rules[0]
+    }
+}
+
+extension BlogIndex.State {
+    fileprivate func addSteps(
+        toCopy kind: FederationService.Restriction, by name: AccountName, of old: AccountName, to new: AccountName,
+        _ transaction: inout BlogTransaction
+    ) {
+        switch kind {
+        case .note:
+            guard note(of: name, on: new).isEmpty else { return }
+            transaction.add(PersonalRecord(.note, by: name, [.name(new), .string(note(of: name, on: old))]).written)
+        case .mute:
+            // A mute for a limited time is not copied.
+            guard person(name)?.muted[new] == nil, personal[name]?.followOptions[old]?.followOptions.mutedUntil == nil
+            else { return }
+            transaction.set(.mute(by: name, new))
+        case .block:
+            guard person(name)?.blocked[new] == nil else { return }
+            let written = transaction.block(new, by: name)
+            guard new.isRemote else { return }
+            var block = OutboxEntry(.block, by: name.text, isByServer: true)
+            block.to = [new.text]
+            transaction.add(block.step(object: written.id))
+        }
+    }
+}

@@ -1,0 +1,76 @@
+import Federation
+import Sodium
+import TupleSpace
+
+/// Undoes remote follows, likes, boosts and blocks.
+///
+/// An `Undo` may name only an id. A follow has its id in `RemoteFollow`. For the others, `(SHA-256, "fact", fields)` in
+/// `FederationSpaces.marks` leads from the id to the fact.
+extension InboxService {
+    static let undoRecords = Template([.type(.bytes), .literal(.string("fact")), .any])
+
+    private static func undoKey(of id: String, by person: RemotePerson) -> [Value] {
+        [.bytes(SHA256.hash("activity \(person.id) \(id)")), .string("fact")]
+    }
+
+    private static func undoRecord(of id: String, by person: RemotePerson) -> Template {
+        Template(undoKey(of: id, by: person).map { .literal($0) } + [.any])
+    }
+
+    /// The steps that let an `Undo` find a fact by the id of its activity.
+    static func steps(toRecord fact: Fact, of activity: VerifiedActivity) -> [Transaction.Step] {
+        guard !activity.id.isEmpty else { return [] }
+        let fields = undoKey(of: activity.id, by: activity.person) + [.list(fact.fields)]
+        return [.write(fields, to: FederationSpaces.marks, lease: .milliseconds(FederationLimits.undoMilliseconds))]
+    }
+
+    func undo(_ id: String, _ activity: VerifiedActivity) async throws -> Transaction {
+        let name = activity.person.name
+        let (record, follow) = (Self.undoRecord(of: id, by: activity.person), Template.strings(name, nil, id, "follow"))
+        let stored = try await server.read(record, from: FederationSpaces.marks, timeout: .none, consistency: .local)
+        if case .list(let fields)? = stored.tuple?.tuple.fields.last, let fact = Fact(fields) {
+            return undo(fact, id: id, activity)
+        }
+        let link = try await server.read(follow, from: FederationSpaces.people, timeout: .none, consistency: .local)
+        if let followed = link.tuple?.tuple.fields[1].name {
+            return undo(.follow(by: AccountName(name), followed), id: id, activity)
+        }
+        // The activity has not arrived yet. These steps fail if another server has just applied it.
+        let checks: [Transaction.Step] = [
+            .absent(space: FederationSpaces.marks, .init(record)),
+            .absent(space: FederationSpaces.people, .init(follow)),
+        ]
+        return Transaction([.init(.always, checks + SeenActivity.steps(toUndoInAdvance: id, once: activity.digest))])
+    }
+
+    func undo(_ fact: Fact, id: String, _ activity: VerifiedActivity) -> Transaction {
+        var more: [Transaction.Step] = [
+            .takeIfAny(space: FederationSpaces.marks, .init(Self.undoRecord(of: id, by: activity.person)))
+        ]
+        var records: [PersonalRecord] = []
+        switch fact {
+        case .follow(let name, let followed):
+            more.append(Self.endOfFollow(of: followed, by: name))
+            records = [.approvedFollower, .heldFollower].map { PersonalRecord($0, by: followed, [.name(name)]) }
+            let end = [Value.bytes(Self.end(ofFollowOf: followed, by: name))]
+            more.append(.write(end, to: FederationSpaces.marks, lease: .milliseconds(Self.lateMilliseconds)))
+        case .boost(let name, let post, _): records = [.closedBoost(of: post, by: name)]
+        default: break
+        }
+        more += records.map { .takeIfAny(space: $0.kind.space, .init($0.template)) }
+        return SeenActivity.undo(.take(space: fact.space, .init(fact.template)), more, once: activity.digest, id: id)
+    }
+}
+
+extension VerifiedActivity.Kind {
+    /// The fact that the action writes; nil if the action cannot be undone.
+    func fact(by name: AccountName) -> Fact? {
+        switch self {
+        case .follow(let followed): .follow(by: name, AccountName(followed))
+        case .like(let post): .favourite(by: name, post: post.id, author: AccountName(post.author))
+        case .boost(let post): .boost(by: name, post: post.id, author: AccountName(post.author))
+        case .block(let blocked): .block(by: name, AccountName(blocked))
+        default: nil
+        }
+    }
+}

@@ -1,0 +1,48 @@
+import Federation
+import TupleSpace
+
+/// Removes the leases that earlier releases gave to remote posts, the facts about them, and remote actors.
+extension FederationMaintenance {
+    /// The feature level from which no server writes such leases.
+    private static let levelWithoutLeases: UInt32 = 9
+    /// Says in `FederationSpaces.hosts` that no such lease is left.
+    private static let leasesRemoved: [Value] = [.string("leases removed")]
+
+    /// While a server of an earlier release could write new leases, this is repeated once a day. An interrupted pass
+    /// begins again.
+    func removeLeases() async throws {
+        let (space, mark) = (FederationSpaces.hosts, Template(exactly: Self.leasesRemoved))
+        let lease = featureLevel() >= Self.levelWithoutLeases ? Timeout.forever : .milliseconds(FederationLimits.day)
+        guard try await database.readAll(mark, from: space).isEmpty else {
+            return
+        }
+        try await database.catchUp(.linearizable)
+        var last: UInt64 = 0
+        while case let posts = index.read({ $0.federation.posts.oldest(100, above: last) }), let newest = posts.last {
+            var tuples = index.read { state in
+                posts.compactMap { state.limited[$0].map { (TupleID($0.tuple), BlogSpaces.limited) } }
+            }
+            for post in posts { tuples += try await database.facts(about: post).map { ($0.stored.id, $0.space) } }
+            try await removeLeases(of: tuples)
+            last = newest
+        }
+        try await removeLeases(
+            of: index.read(\.federation.people).values.map { (TupleID($0.tuple), FederationSpaces.people) })
+        try await database.commitUnlessChanged(
+            BlogTransaction([.absent(space: space, .init(mark)), .write(Self.leasesRemoved, to: space, lease: lease)]))
+    }
+
+    private func removeLeases(of tuples: [(TupleID, String)]) async throws {
+        for batch in tuples.batches(of: 100) {
+            // The cluster handles concurrent requests in one batch.
+            try await withThrowingTaskGroup(of: Void.self) { group in
+                for (id, space) in batch {
+                    group.addTask {
+                        try await BackOff.whileBusy { _ = try await server.renew(id, in: space, lease: .forever) }
+                    }
+                }
+                try await group.waitForAll()
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+import Federation
+import TupleSpace
+
+/// Forgets remote actors whom nothing names any more. A record must outlast every tuple with its key, or another actor
+/// could get that key.
+extension FederationMaintenance {
+    /// - Parameter now: milliseconds since 1970.
+    func sweepPeople(at now: UInt64) async throws {
+        let named = await namesInLocalData()
+        var loose: [(known: FederationIndex.Known, hasReacted: Bool, seen: UInt64)] = []
+        for batch in Array(index.read(\.federation.people).values).batches(of: 1_000) {
+            index.read { state in
+                for known in batch where !named.contains(known.account.name) && !state.isNeeded(known.account) {
+                    let seen = max(clock.time(of: TupleID(known.tuple)), known.account.remote?.fetched ?? 0)
+                    loose.append((known, state.hasReacted(known.account.name), seen))
+                }
+            }
+            await Task.yield()
+        }
+        // Actors who only liked or boosted something stay, unless there are too many.
+        loose.sort { ($0.hasReacted ? 1 : 0, $0.seen) < ($1.hasReacted ? 1 : 0, $1.seen) }
+        for (place, (known, hasReacted, seen)) in loose.enumerated() {
+            guard
+                loose.count - place > FederationLimits.people
+                    || !hasReacted && seen + FederationLimits.personMilliseconds <= now
+            else { break }
+            let name = known.account.name.text
+            if hasReacted { try await database.takeAll(.strings(nil, name, nil, nil), BlogSpaces.relations) }
+            // The checks fail if the actor has just become needed.
+            let steps: [Transaction.Step] = [
+                .absent(space: BlogSpaces.limited, .init(.strings(name, nil, nil, nil, nil))),
+                .absent(space: BlogSpaces.relations, .init(.strings("follow", name, nil))),
+                .absent(space: BlogSpaces.relations, .init(.strings("follow", nil, name))),
+                .absent(space: BlogSpaces.own, .init(.strings("block", nil, name))),
+                .absent(space: BlogSpaces.own, .init(.strings("mute", nil, name))),
+                .take(space: FederationSpaces.people, .init(RemotePerson.template(name: name))),
+            ]
+            try await database.commitUnlessChanged(BlogTransaction(steps, federating: .nothing))
+        }
+    }
+
+    /// The names in the blocks, mutes, notes and messages of local users, and in open reports.
+    private func namesInLocalData() async -> Set<AccountName> {
+        var names = Set(index.read(\.limited.audiences).values.joined())
+        names.formUnion(index.read { $0.openReports.values.map(\.about) })
+        for user in index.read({ $0.accounts.values.map(\.name) }) {
+            guard let person = index.read({ $0.person(user) }) else { continue }
+            names.formUnion([person.muted.keys, person.blocked.keys].joined())
+            for kind in [PersonalRecord.Kind.note, .alias, .successor] {
+                names.formUnion((person.records[kind] ?? [:]).values.compactMap { $0.values[0].name })
+            }
+            await Task.yield()
+        }
+        return names
+    }
+}
+
+extension BlogIndex.State {
+    private func blocksAnybody(_ name: AccountName) -> Bool {
+        numbers[name].map { !people[Int($0)].blocked.isEmpty } ?? false
+    }
+
+    fileprivate func isNeeded(_ account: Account) -> Bool {
+        hasPosts(by: account.name) || federation.isLinked(account.name) || blocksAnybody(account.name)
+            || federation.rules.all[account.handle.text.lowercased()] != nil
+    }
+
+    /// Whether somebody has liked or boosted a post.
+    func hasReacted(_ name: AccountName) -> Bool {
+        numbers[name].map { !people[Int($0)].favourites.isEmpty || !people[Int($0)].boosts.isEmpty } ?? false
+    }
+}

@@ -1,0 +1,75 @@
+import Federation
+@testable import Microblog
+import Testing
+import TupleSpace
+
+@Suite("Keeping remote posts")
+struct RetentionTests {
+    private typealias Site = FederatedMicroblog
+
+    @Test(
+        "messages, replies and those who liked a post stay, also if an earlier release gave them leases",
+        arguments: [false, true])
+    func addressed(_ hasLeases: Bool) async throws {
+        try await Site.use { site in
+            let (database, post) = (site.blog.database, try await site.post("hello"))
+            await site.receive(
+                .post(try Site.note("reply", id: "https://b.example/p/2"), answers: try site.known(post)))
+            let message = try await site.deliver(try Site.note("4711", to: ["\(Site.address)/users/bob"]))
+            await site.receive(.like(try site.known(post)), by: Site.person("fan"))
+            if hasLeases {
+                for (space, fields) in [
+                    (BlogSpaces.limited, 5), (BlogSpaces.relations, 5), (FederationSpaces.people, 3),
+                ] {
+                    for tuple in try await database.readAll(
+                        Template(Array(repeating: .any, count: fields)), from: space)
+                    {
+                        _ = try await database.server.renew(
+                            tuple.id, in: space, lease: .milliseconds(FederationLimits.day))
+                    }
+                }
+                try await database.takeAll(.strings("leases removed"), FederationSpaces.hosts)
+                try await site.prune(afterDays: 0)
+            }
+            await site.test.store.pass(milliseconds: 400 * FederationLimits.day)
+            try await database.catchUp(.local)
+            try await site.prune(afterDays: 400)
+            #expect(try await site.blog.timelines.status(message, for: "bob").account.remote != nil)
+            #expect(try await site.blog.timelines.context(of: post, for: nil).descendants.count == 1)
+            #expect(site.blog.timelines.accounts(who: .favourite, post, StatusPage(), for: nil).accounts.count == 1)
+        }
+    }
+
+    @Test("a flood from many domains displaces no message, and leaves room for followed accounts")
+    func flood() {
+        var posts = (1...1_000).map { (id: UInt64) in
+            RetentionPlan.Post(id: id, tuple: id, bytes: 100, host: "\(id).example", active: 0, isAddressed: true)
+        }
+        posts[999].isFollowed = true
+        let plan = RetentionPlan(
+            posts, .init(quota: 10_000, count: 10, bytes: .max), now: FederationLimits.postMilliseconds)
+        #expect(plan.doomed == Array(50...999) && plan.overQuota.count == 950)
+    }
+
+    @Test("a message that was kept stays when the quota shrinks")
+    func smallerQuota() async throws {
+        try await Site.use { site in
+            _ = try await site.deliver(try Site.note("4711", to: ["\(Site.address)/users/bob"]))
+            try await site.prune(afterDays: 15)
+            try await site.federationMaintenance.sweepPosts(
+                .init(quota: 0, count: 0, bytes: 0), at: site.blog.clock.now + 16 * FederationLimits.day)
+            #expect(site.federation.post(uri: "https://b.example/p/1") != nil)
+        }
+    }
+
+    @Test("a chosen post keeps 20 ancestors")
+    func ancestors() {
+        var posts = (1...30).map { (id: UInt64) in
+            RetentionPlan.Post(id: id, tuple: id, bytes: 100, host: "b.example", active: 0, parent: id - 1)
+        }
+        posts[28].choosers = ["bob"]
+        let plan = RetentionPlan(
+            posts, .init(quota: .max, count: 99, bytes: .max), now: FederationLimits.postMilliseconds)
+        #expect(plan.doomed == Array(1...8) + [30])
+    }
+}
