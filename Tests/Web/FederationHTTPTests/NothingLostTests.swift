@@ -64,6 +64,7 @@ struct NothingLostTests {
             #expect(try await peer.send(activity, by: TestPeer.id(of: "bea"), to: site.client).status == 202)
             isDown.withLock { $0 = false }
             while try await site.ask("GET", "/api/v1/notifications").elements.count < 2 {
+                // The failed fetch is remembered for ten seconds, and faster polling would use up the app's requests.
                 try await Task.sleep(for: .seconds(1))
             }
         }

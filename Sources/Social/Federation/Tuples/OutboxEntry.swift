@@ -47,7 +47,7 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     /// Whether the transaction ran with the rights of a server. Users can write only tuples that begin with their own name.
     package var isByServer: Bool
     /// A secret that proves that a server made the entry for the user. Users cannot read the outbox, so their programs
-    /// cannot copy it. Of their entries, only `FederationLimits.entriesPerHour` are sent.
+    /// cannot copy it. The sender delivers at most `FederationLimits.entriesPerHour` unsealed entries of a user.
     package var seal: UInt64?
     package var action: Action
     /// The id of the post, tuple or account: see `Action`.

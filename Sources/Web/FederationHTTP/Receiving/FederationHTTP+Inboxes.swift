@@ -131,6 +131,7 @@ extension FederationHTTP {
             defer { deferred.leave(host, bytes: bytes) }
             if await first.value == .success(202) { return }
             for pause in times.thirdInstance {
+                // No event tells when the third instance is back.
                 try await Task.sleep(for: pause)
                 if await attempt() == .success(202) { return }
             }
