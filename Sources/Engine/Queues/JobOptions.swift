@@ -7,7 +7,7 @@ public enum JobPriority: String, CaseIterable, Sendable {
 /// The options of a job. The worker decides about options that are nil.
 public struct JobOptions: Equatable, Sendable {
     public var priority = JobPriority.normal
-    /// The number of failures after which the job is given up.
+    /// The number of failures after which the job fails for good.
     public var attempts: Int?
     /// The time limit for one attempt.
     public var limit: Duration?

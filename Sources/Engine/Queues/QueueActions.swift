@@ -31,14 +31,14 @@ public struct QueueActions: Sendable {
 
     // MARK: - Single jobs
 
-    /// Adds a job again that was given up, with its options.
+    /// Adds a failed job again, with its options.
     /// - Returns: its new id, or nil if there is no such job, or if another job with the same unique key waits or is worked on. In the
-    ///   latter case, the job stays among those that were given up.
+    ///   latter case, the job stays among the failed jobs.
     public func retry(_ id: TupleID) async throws(Failure) -> TupleID? {
         if case .added(let id) = try await retried(id) { id } else { nil }
     }
 
-    /// Adds all jobs again that have been given up, except those whose unique key another job has.
+    /// Adds all failed jobs again, except those whose unique key another job has.
     /// - Returns: the number of jobs.
     @discardableResult
     public func retryAll() async throws(Failure) -> Int { try await retriedAll().added }
@@ -48,7 +48,7 @@ public struct QueueActions: Sendable {
         case added(TupleID)
         /// Another job with the same unique key waits or is worked on.
         case keyIsTaken
-        /// No such job was given up.
+        /// No such job has failed.
         case isGone
     }
 
@@ -86,7 +86,7 @@ public struct QueueActions: Sendable {
         return (added, kept)
     }
 
-    /// Deletes a job that waits, comes later or was given up. This also frees the unique key of a job that no longer exists.
+    /// Deletes a job that waits, is delayed or has failed. This also frees the unique key of a job that no longer exists.
     /// - Returns: false if there is no such job, or somebody works on it.
     public func delete(_ id: TupleID) async throws(Failure) -> Bool {
         let forgetting = Transaction([

@@ -26,7 +26,7 @@ public struct ListedJob: Equatable, Sendable {
     public var secondsLeft: Double?
 }
 
-/// A job that was given up.
+/// A job that has failed for good.
 public struct FailedJob: Equatable, Sendable {
     public var id: TupleID
     public var text: String
@@ -142,12 +142,12 @@ extension QueueActions {
         return jobs.sorted { ($0.secondsLeft ?? -1, $0.id) < ($1.secondsLeft ?? -1, $1.id) }
     }
 
-    /// The jobs that were given up, the oldest first.
+    /// The failed jobs, the oldest first.
     public func failed() async throws(Failure) -> [FailedJob] {
         try await store.readAllPages(Self.given, from: spaces.failed).compactMap { FailedJob($0) }
     }
 
-    /// A page of the jobs that were given up.
+    /// A page of the failed jobs.
     public func failed(_ page: Page) async throws(Failure) -> [FailedJob] {
         try await store.readAll(Self.given, from: spaces.failed, page: page).tuples.compactMap { FailedJob($0) }
     }

@@ -11,7 +11,7 @@ public struct QueueSpaces: Hashable, Sendable {
     package var results: String { "\(name) results" }
     /// Two tuples for each failed attempt: see `FailedAttempt`.
     package var errors: String { "\(name) errors" }
-    /// Jobs that were given up.
+    /// Jobs that have failed for good.
     package var failed: String { "\(name) failed" }
     /// The jobs that are worked on, with the names of their workers.
     package var running: String { "\(name) running" }

@@ -28,12 +28,12 @@ extension Transaction.TemplateExpression {
     package static let tick = Self(.plain(.literal(.string("tick"))), .plain(.type(.int)), .plain(.type(.int)))
     package static let paused = Self(values: .string("paused"))
 
-    /// Matches the record of a job that was given up, and binds its text as variable 0.
+    /// Matches the record of a failed job, and binds its text as variable 0.
     package static func failed(_ id: TupleID) -> Self {
         Self(.plain(.literal(.string(id.description))), .bind(0, .string), .plain(.type(.string)))
     }
 
-    /// Matches the options of a job that was given up.
+    /// Matches the options of a failed job.
     package static func options(
         _ id: TupleID, priority: Transaction.TemplateField = .plain(.any),
         options: Transaction.TemplateField = .plain(.any), key: Transaction.TemplateField = .plain(.any)
@@ -106,7 +106,7 @@ extension QueueSpaces {
         return steps + self.steps(ending: id, options)
     }
 
-    /// Adds a job to those that were given up, and keeps its options for `retrying`.
+    /// Adds a job to the failed jobs, and keeps its options for `retrying`.
     package func steps(
         givingUp text: String, _ id: TupleID, _ options: JobOptions, because error: String
     ) -> [Transaction.Step] {
@@ -119,7 +119,7 @@ extension QueueSpaces {
                 .map(options.map), options.unique.map { .string($0) } ?? .null,
             ])
             let size = kept.fields.reduce(0) { $0 + $1.encodedByteCount }
-            // The largest jobs lose their options. Otherwise they could not be given up.
+            // The largest jobs lose their options. Otherwise they could not be recorded as failed.
             if size <= room {
                 room -= size
                 steps.append(.write(space: control, .init(kept), lease: QueueTimes.failed))
@@ -130,7 +130,7 @@ extension QueueSpaces {
         return [.write(space: failed, .init(given), lease: QueueTimes.failed)] + steps
     }
 
-    /// Adds a job again that was given up, with its options. A step fails if another job has the same unique key.
+    /// Adds a failed job again, with its options. A step fails if another job has the same unique key.
     package func retrying(_ id: TupleID) -> Transaction {
         func options(_ key: Transaction.TemplateField) -> Transaction.Guard {
             .take(space: control, .options(id, priority: .bind(1, .string), options: .bind(2, .map), key: key))

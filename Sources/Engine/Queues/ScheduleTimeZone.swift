@@ -6,6 +6,13 @@ extension TimeZone {
         "CET", "EET", "EST", "GMT", "HST", "MET", "MST", "PRC", "ROC", "ROK", "UCT", "UTC", "WET",
     ]
 
+    /// The spelling of a name in this machine's tz database. Foundation does not list aliases such as `US/Eastern`.
+    private static func installedName(_ upper: String) -> String {
+        // Without the database, only the exact spelling of an alias works.
+        let names = (try? FileManager.default.subpathsOfDirectory(atPath: "/usr/share/zoneinfo")) ?? []
+        return names.first { $0.uppercased() == upper } ?? upper
+    }
+
     /// Reads a name of the tz database in any case, or a fixed offset such as `+05:30` or `UTC-3`. The clients of all languages accept the same.
     init?(ofSchedule name: String) {
         let upper = name.uppercased()
@@ -15,7 +22,12 @@ extension TimeZone {
             return
         }
         guard !name.isEmpty, upper.count != 3 || Self.abbreviations.contains(upper) else { return nil }
-        let candidates = [name] + Self.knownTimeZoneIdentifiers.filter { $0.uppercased() == upper } + [upper]
+        if let zone = TimeZone(identifier: name) {
+            self = zone
+            return
+        }
+        let candidates =
+            Self.knownTimeZoneIdentifiers.filter { $0.uppercased() == upper } + [upper, Self.installedName(upper)]
         guard let zone = candidates.lazy.compactMap({ TimeZone(identifier: $0) }).first else { return nil }
         self = zone
     }

@@ -7,7 +7,7 @@ extension Queue {
     /// its job again, but only one result is kept.
     /// - Parameters:
     ///   - timeout: how long to wait for another job before this function returns.
-    ///   - attempts: the number of failures after which a job is given up. Until then, a job whose function throws an error returns after 1, 2, 4 …
+    ///   - attempts: the number of failures after which a job fails for good. Until then, a job whose function throws an error returns after 1, 2, 4 …
     ///     seconds. The death of a worker counts as a failure. Nil means that this function throws the error, and the job returns.
     ///   - concurrency: how many jobs to do at the same time.
     ///   - limit: the time limit for an attempt. The function's task is cancelled after that.

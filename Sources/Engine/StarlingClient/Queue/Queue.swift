@@ -25,7 +25,7 @@ public struct Queue: Sendable {
     ///   - priority: workers take jobs of a higher priority first.
     ///   - delay: the time until workers can take the job. The program need not run until then.
     ///   - time: the time when workers can take the job, by the cluster's clock. Use it instead of a delay.
-    ///   - attempts: the number of failures after which the job is given up.
+    ///   - attempts: the number of failures after which the job fails for good.
     ///   - limit: the time limit for one attempt.
     ///   - keep: how long the result is kept. Nil means as long as the worker says, or a week.
     ///   - unique: a key. While a job with the same key waits or is worked on, no other one is added.
@@ -99,7 +99,7 @@ public struct Queue: Sendable {
 
     /// Adds a job, and waits for its result. A program that runs `work` has to do the job.
     /// - Returns: nil if there is no result in time. No worker begins the job after that.
-    /// - Throws: ``JobFailed`` if the job was given up.
+    /// - Throws: ``JobFailed`` if the job has failed for good.
     public func ask(_ job: String, timeout: Duration = .seconds(60)) async throws -> String? {
         let tuple = QueuedTuple.job(job, JobOptions()).tuple
         let id = try await store.write(tuple, to: spaces.jobs, lease: timeout.wholeMilliseconds).id.description
@@ -177,7 +177,7 @@ public struct Queue: Sendable {
     public var actions: QueueActions { QueueActions(name, of: store) }
 }
 
-/// The error of a call that waited for a job which was given up.
+/// The error of a call that waited for a failed job.
 public struct JobFailed: Error, CustomStringConvertible {
     /// The error of the job's last attempt.
     public var message: String

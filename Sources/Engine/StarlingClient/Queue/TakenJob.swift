@@ -113,7 +113,7 @@ struct TakenJob: Sendable {
         }
     }
 
-    /// Saves a job that the cluster has acknowledged, although it refused the result. It would refuse the result again, so the job is given up. If that
+    /// Saves a job that the cluster has acknowledged, although it refused the result. It would refuse the result again, so the job fails for good. If that
     /// is refused, too, the job comes again much later.
     private func putBack(because problem: Failure) async throws(Failure) {
         do {
