@@ -135,6 +135,7 @@ package final class SearchIndex: Sendable {
                     for source in SearchSource.allCases {
                         group.addTask { [self] in try await listen(to: source, store) }
                     }
+                    group.addTask { [self] in try await keepCompacting() }
                     defer { group.cancelAll() }
                     try await group.next()
                 }
@@ -153,6 +154,21 @@ package final class SearchIndex: Sendable {
             }
             // Without a cluster, each attempt fails at once. Two a second cost little, and searches work soon after it is back.
             await Task.pause(for: .milliseconds(500))
+        }
+    }
+
+    /// Merges the index daily. FTS5 keeps the words of deleted posts until then, and SQLite's log keeps their pages.
+    private func keepCompacting() async throws {
+        while true {
+            try await Task.sleep(for: .seconds(86_400))
+            try await thread.run { [self] in
+                try writing.use(path) { database in
+                    for table in SearchSource.allCases.compactMap(\.table) {
+                        try database.execute("INSERT INTO \(table) (\(table)) VALUES ('optimize')")
+                    }
+                    try database.execute("PRAGMA wal_checkpoint(TRUNCATE)")
+                }
+            }
         }
     }
 
@@ -262,7 +278,8 @@ package final class SearchIndex: Sendable {
                     try await apply(batch, from: source)
                 }
                 position = batch.position
-                if position >= now { break }
+                // Each new stream scans the events of all spaces, so one without events stays open.
+                if !isFirst, position >= now { break }
             }
             // A cancelled stream ends without an error.
             try Task.checkCancellation()
