@@ -26,6 +26,8 @@ public enum Limits {
     public static let idempotencyLifetimeMilliseconds: UInt64 = 3_600_000
     public static let eventRingEvents = 65_536
     public static let eventRingBytes = 32 << 20
+    /// Events are dropped after one to two such periods, even if the ring has room.
+    public static let purgeMilliseconds: UInt64 = 2 * 86_400_000
     /// Tuples that an operation may examine without a match. Then it fails with `template-too-broad`.
     public static let examinedCandidates = 200_000
     /// Limits of a regular expression in a template: its bytes, its size in characters with all repetitions expanded, the count of one repetition,

@@ -52,6 +52,11 @@ public final class WriteAheadLog<Files: FileSystem>: Sendable {
         try core.withLock { (core) throws(LogError) in try core.compact(before: index) }
     }
 
+    /// Ends the newest segment before it is full, so that `compact` can delete it. Does nothing unless another one is prepared.
+    public func endSegment() throws(LogError) {
+        try core.withLock { (core) throws(LogError) in try core.endSegment() }
+    }
+
     // MARK: - Preparing segments
 
     /// The next segment to prepare; nil if enough are ready, or if one is being prepared. Run it on any thread, and pass the outcome to `finish`.

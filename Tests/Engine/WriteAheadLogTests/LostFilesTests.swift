@@ -27,6 +27,32 @@ struct LostFilesTests {
         throw FileSystemError("find", "entry \(index)", .notFound, "it is nowhere")
     }
 
+    @Test(
+        "a process that ends at any step of ending a segment loses no entry, and afterwards the segment can be deleted")
+    func endingASegment() throws {
+        func prepare(_ log: WriteAheadLog<SimulatedFileSystem>) throws {
+            if let preparation = log.preparation() { try log.finish(preparation.run()) }
+        }
+        let (whole, log) = try filled()
+        try prepare(log)
+        let first = whole.files.changeCount
+        try log.endSegment()
+        for step in 0..<(whole.files.changeCount - first) {
+            for loss in SimulatedFileSystem.CrashLoss.allCases {
+                let (server, log) = try filled(UInt64(step) + 1)
+                try prepare(log)
+                server.files.endProcess(after: step)
+                #expect(throws: LogError.self) { try log.endSegment() }
+                let recovered = try server.restart(loss).recovered
+                #expect(recovered.mayVote && recovered.entries.last?.index == LogIndex(80), "step \(step), \(loss)")
+            }
+        }
+        try whole.publish(snapshot(80, term: 4))
+        try log.append([write(snapshot: snapshot(80, term: 4), keepsTail: true)])
+        try log.compact(before: LogIndex(81))
+        #expect(throws: FileSystemError.self) { try file(whole, withEntry: 80) }
+    }
+
     @Test("a process that ends at any step of compaction leaves a log without a hole, whatever names survive")
     func compaction() throws {
         let (whole, log) = try filled()

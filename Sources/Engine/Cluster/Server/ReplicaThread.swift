@@ -229,6 +229,7 @@ final class ReplicaThread<Files: FileSystem> {
         case .diskFull(let sentence): replica.setDiskFull(sentence)
         case .stored(let sequence): replica.stored(sequence)
         case .snapshotTaken(let metadata, let bytes, let keepFrom):
+            if replica.owesPurge { storage.perform(.endSegment) }
             replica.newestSnapshotBytes = bytes
             replica.snapshotTaken(metadata, keepFrom: keepFrom)
             // Keep the entries that the replica still needs for servers to which it sends the snapshot before this one.

@@ -10,6 +10,7 @@ final class StorageThread<Files: FileSystem>: Sendable {
         /// Removes the entries before this index. Afterwards the mark of the newest snapshot is durable, so older snapshots can go, too.
         /// - Parameter then: receives the index of the snapshot that the log names.
         case compact(before: LogIndex, then: @Sendable (_ marked: LogIndex) -> Void)
+        case endSegment
         /// Notes that this server lacks entries that it had acknowledged. This was found out in the given term.
         case demandRepair(Term)
         case markRepaired
@@ -111,6 +112,7 @@ final class StorageThread<Files: FileSystem>: Sendable {
         case .compact(let index, let then):
             try log.compact(before: index)
             then(log.markedIndex)
+        case .endSegment: try log.endSegment()
         case .demandRepair(let term):
             try log.demandRepair("the log lacks entries that this server had acknowledged", term: term)
         case .markRepaired: try log.markRepaired()
@@ -164,7 +166,7 @@ final class StorageThread<Files: FileSystem>: Sendable {
             switch job {
             case .write: rest.append(.write(writes.removeFirst()))
             case .compact: try finish(job)
-            case .demandRepair, .markRepaired: rest.append(job)
+            case .endSegment, .demandRepair, .markRepaired: rest.append(job)
             }
         }
         jobs = rest

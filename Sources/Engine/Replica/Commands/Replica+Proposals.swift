@@ -34,10 +34,15 @@ extension Replica {
         }
     }
 
+    /// The wall time for the next entry.
+    private var wallStamp: UInt64 {
+        settings.mutations.contains(.leaderTrustsItsClock) ? wallMilliseconds : clusterTime
+    }
+
     private mutating func proposeNow() {
         guard let lease = leaseClock.now(now) else { return }
         let stamp = settings.mutations.contains(.leaseTimeFromWallClock) ? wallMilliseconds : lease
-        let time = settings.mutations.contains(.leaderTrustsItsClock) ? wallMilliseconds : clusterTime
+        let time = wallStamp
         let count = commands.postponed == nil ? commands.batch.commandCount : 0
         if commands.postponed == nil { commands.accepted.finishedBatch() }
         let payload = commands.postponed ?? commands.batch.finish(leaseTime: stamp, wallStamp: time)
@@ -64,7 +69,7 @@ extension Replica {
     static let expiryMilliseconds: UInt64 = 100
 
     /// Proposes what is needed for anything to expire, which happens only when an entry is applied. So the leader proposes the ends of sessions, and
-    /// an empty batch when a deadline has passed.
+    /// an empty batch when a deadline has passed or a purge is due.
     private mutating func proposeExpiries() {
         guard raft.leaderIsCurrent, let lease = leaseClock.now(now) else { return }
         if now.since(timers.sessions) >= 500_000_000 {
@@ -79,7 +84,10 @@ extension Replica {
                 effects.notices.append(.sessionsExpired(expired.count))
             }
         }
-        guard let deadline = machine.nextDeadline, deadline <= lease, commands.batch.isEmpty else { return }
+        guard commands.batch.isEmpty else { return }
+        guard machine.nextDeadline ?? .max <= lease || machine.beginsPurgePeriod(at: wallStamp) && !awaitsClocks else {
+            return
+        }
         guard !commands.isExpiryProposed, lastStored == lastWrite else { return }
         commands.isExpiryProposed = true
         proposeNow()

@@ -41,7 +41,7 @@ extension Replica {
     func positionGone(_ position: Position) -> Failure {
         Failure(
             .positionGone,
-            "position \(position) is older than the last \(Limits.eventRingEvents) events, or from before a restore; read again and "
+            "position \(position) is older than the last \(Limits.eventRingEvents) events or than two days, or from before a restore; read again and "
                 + "subscribe from \(machine.lastPosition)")
     }
 

@@ -10,10 +10,16 @@ extension Replica {
             now >= snapshots.notBefore
         else { return }
         let rank = raft.configuration.members.firstIndex { $0.id == id } ?? 0
-        if snapshots.isNewestDamaged || mustNoteMembership || snapshots.isDue(at: appliedIndex, rank: rank, settings) {
+        if snapshots.isNewestDamaged || mustNoteMembership || owesPurge
+            || snapshots.isDue(at: appliedIndex, rank: rank, settings)
+        {
             takeSnapshot()
         }
     }
+
+    /// Whether the newest snapshot is older than the last purge. After the next one, the shell must begin a new segment of the log, so that a later
+    /// purge can delete the present one.
+    public var owesPurge: Bool { machine.purges.last > snapshots.newest.index.rawValue }
 
     /// Whether this server needs a snapshot with a configuration that includes it. After a crash, a server does not know which entries are committed.
     /// Without such a snapshot, a server that joined could not know later that it was a member and has been removed.
@@ -35,8 +41,9 @@ extension Replica {
     }
 
     private var keepFrom: LogIndex {
-        keepingWhatIsSent(
-            raft.firstIndex(behind: appliedIndex, entries: settings.trailingEntries, bytes: settings.trailingBytes))
+        let trailing = raft.firstIndex(
+            behind: appliedIndex, entries: settings.trailingEntries, bytes: settings.trailingBytes)
+        return keepingWhatIsSent(max(trailing, LogIndex(machine.purges.previous)))
     }
 
     /// Keeps the entries after the newest snapshot while it is being sent, so that the receiver does not need another one at once. This applies only

@@ -26,6 +26,8 @@ public enum FeatureLevels {
     /// Only memory limits the number of reserved and delayed tuples, and a tuple can be delayed until a time that is years ahead.
     public static let manyReservations: UInt32 = 9
 
+    /// Events, logs and snapshots forget removed tuples within a week: see `PurgeSchedule`.
+    public static let purges: UInt32 = 9
     /// The highest level that any feature needs.
     public static let highest: UInt32 = 9
 

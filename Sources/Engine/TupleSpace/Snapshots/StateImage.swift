@@ -7,6 +7,7 @@ enum ImageBlock: UInt8 {
     case header, spaces, tuples, waiters, keys, session, commands, events, endedSessions
     case policies, tokens, reservations, failureTuples
     case clockCorrections = 14
+    case purges
 }
 
 enum ImageFormat {
@@ -53,6 +54,7 @@ public struct StateImage: Sendable {
     let reservations: ReservationTable
     let lastWills: LastWillTable
     let corrections: ClockCorrections
+    let purges: PurgeSchedule
 
     init(_ machine: StateMachine) {
         appliedIndex = machine.appliedIndex
@@ -75,6 +77,7 @@ public struct StateImage: Sendable {
         reservations = machine.reservations
         lastWills = machine.lastWills
         corrections = machine.corrections
+        purges = machine.purges
     }
 
     /// Calls `emit` with consecutive pieces of at most about 256 KiB. A state machine that is restored from them equals this one in everything, and
@@ -133,6 +136,10 @@ public struct StateImage: Sendable {
             try blocks.begin(.clockCorrections, emit)
             blocks.writer.write(entry.start)
             blocks.writer.write(entry.ahead)
+        }
+        if purges != PurgeSchedule() {
+            try blocks.begin(.purges, emit)
+            purges.encode(into: &blocks.writer)
         }
         blocks.begin(.end)
         try blocks.finish(emit)

@@ -203,6 +203,7 @@ struct StateBuild {
         case .reservations: while !reader.isAtEnd { try readReservation(&reader) }
         case .failureTuples: while !reader.isAtEnd { try readFailureTuples(&reader) }
         case .clockCorrections: while !reader.isAtEnd { try readCorrection(&reader) }
+        case .purges: machine.purges = try PurgeSchedule(from: &reader)
         }
         try reader.requireEnd("block")
     }

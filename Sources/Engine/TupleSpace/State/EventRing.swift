@@ -46,8 +46,20 @@ struct EventRing: Sendable {
 
     /// Drops the oldest chunks while the ring exceeds its limits. Call this before a batch, so that the batch's own events are always in the ring.
     mutating func trim() {
+        drop { count, bytes, _ in count > Limits.eventRingEvents || bytes > Limits.eventRingBytes }
+    }
+
+    /// Drops the events before a log index. Later events begin a new chunk, so that the next purge can drop all present ones.
+    mutating func purge(before index: UInt64) {
+        drop { _, _, last in last.index < index }
+        guard let newest = chunks.indices.last else { return }
+        chunks[newest].memory = Array(chunks[newest].bytes)
+    }
+
+    /// - Parameter mustDrop: gets the size of the ring, and the last position of its oldest chunk.
+    private mutating func drop(while mustDrop: (_ count: Int, _ bytes: Int, _ last: Position) -> Bool) {
         var dropped = 0
-        while count > Limits.eventRingEvents || byteCount > Limits.eventRingBytes, dropped < chunks.count {
+        while dropped < chunks.count, mustDrop(count, byteCount, chunks[dropped].last) {
             count -= chunks[dropped].count
             byteCount -= chunks[dropped].used
             firstResumable = chunks[dropped].last

@@ -59,6 +59,7 @@ extension StateMachine {
         var scan = ByteScan(batch, at: 1)
         leaseTime = max(leaseTime, scan.word())
         let time = min(scan.word(), Self.highestWallStamp)
+        purgeIfDue(at: time)
         if featureLevel >= FeatureLevels.clocks {
             wallStamp = time
             corrections.follow(time, after: lastTupleID)

@@ -33,6 +33,7 @@ public struct StateMachine: Sendable {
     var keys = IdempotencyTable()
     var table = SessionTable()
     var ring = EventRing()
+    package internal(set) var purges = PurgeSchedule()
     var reservations = ReservationTable()
     var lastWills = LastWillTable()
     var rights = RightsTable()
@@ -59,7 +60,7 @@ public struct StateMachine: Sendable {
         // Each pass asks for this, so it makes no array.
         let first = min(
             waiters.firstDeadline?.time ?? .max, keys.firstExpiry ?? .max, tuples.firstLeaseEnd?.time ?? .max,
-            reservations.first?.time ?? .max)
+            min(reservations.first?.time ?? .max, purges.deadline ?? .max))
         return first == .max ? nil : first
     }
 

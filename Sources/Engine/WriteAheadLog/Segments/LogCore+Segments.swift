@@ -126,6 +126,19 @@ extension LogCore {
         segments.append(Segment(id: header.id, lastIndex: .zero, hasBatches: false))
     }
 
+    /// Continues the log in a new segment, if one is prepared. Otherwise the disk may be nearly full, and the room is needed.
+    mutating func endSegment() throws(LogError) {
+        try refuseIfPoisoned()
+        guard !isFull, !prepared.isEmpty, segments.last?.hasBatches == true else { return }
+        do throws(LogError) {
+            try beginSegment(for: 0, mayUseReserve: false)
+            try append(CollectionOfOne(StorageWrite(sequence: .zero, hardState: hardState)))
+        } catch {
+            // The next entries meet the full disk, and report it.
+            guard case .diskFull = error else { throw error }
+        }
+    }
+
     /// Gives a prepared file its durable header, and then its name as a segment.
     private mutating func makeSegment(
         _ source: PreparedSegment, _ header: SegmentHeader, length needed: UInt64

@@ -94,7 +94,7 @@ package struct Notifier: Sendable {
             let own = batch.events.compactMap(notification)
             hasSeenMore = hasSeenMore || !batch.events.isEmpty
             // Events of other users move the position, too, but rarely. Otherwise, the servers would forget the events after it.
-            guard !own.isEmpty || hasSeenMore && ContinuousClock.now - movedAt > .seconds(10) else { continue }
+            guard !own.isEmpty || ContinuousClock.now - movedAt > .seconds(hasSeenMore ? 10 : 43_200) else { continue }
             guard try await announcements.move(from: announced, to: batch.position) else { return }
             (announced, movedAt, hasSeenMore) = (batch.position, .now, false)
             for (event, payload) in own { await announce(event, payload) }
