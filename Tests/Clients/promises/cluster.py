@@ -19,6 +19,8 @@ STARTING = 180
 BROKEN = (OSError, http.client.HTTPException)
 # Seconds between the first wish for deaths and the first death: others may have the same wish.
 GATHERING = 2
+# More delayed jobs than the 100,000 takes with a reservation that a cluster allows.
+BACKLOG = 101_000
 
 
 class Cluster:
@@ -34,6 +36,7 @@ class Cluster:
         self.lock = threading.Lock()
         self.deaths = ThreadPoolExecutor(1)
         self.wish = None
+        self.filling, self.has_backlog = threading.Lock(), False
 
     @property
     def client_file(self):
@@ -136,6 +139,16 @@ class Cluster:
             if "next" not in page:
                 return found
             after = {"after": page["next"]}
+
+    def backlog(self):
+        """Returns the name of a queue with `BACKLOG` delayed jobs. Only the first caller fills it, to save time."""
+        steps = [{"write": {"space": "backlog jobs", "tuple": ["job", "reminder"], "delay": 86_400}}] * 1000
+        with self.filling:
+            if not self.has_backlog:
+                for first in range(0, BACKLOG, len(steps)):
+                    self.ask_any("/v1/statements", {"alternatives": [{"steps": steps}]}, key=f"backlog-{first}")
+                self.has_backlog = True
+        return "backlog"
 
     def each_dies(self):
         """Kills each server by SIGKILL, the leader first, and restarts it. Concurrent callers share one round.

@@ -3,6 +3,7 @@
 import json
 import time
 
+from .cluster import BACKLOG
 from .player import PlayerError
 from .promise import FORGOTTEN, QueuePromise
 
@@ -167,3 +168,42 @@ class JobPromises(QueuePromise):
         self.assertEqual([self.state(id)[0] for id in (failed, waiting, delayed)], ["unknown"] * 3)
         self.assertEqual(self.cluster.tuples(f"{self.place}%20control", 3), [])
         self.assertEqual(len(self.cluster.ask_any(f"/v1/spaces/{self.place}%20jobs/hidden", {})["tuples"]), 2)
+
+    def test_a_granted_queue_refuses_other_users(self):
+        owner, member = (
+            self.start(STARLING_TOKEN=self.cluster.command("admin", "token", "create", "--user", user))
+            for user in (self.place, f"{self.place}-member")
+        )
+        self.addCleanup(owner.kill)
+        # The member's token is valid, and may use the queue before the grant.
+        member.ask("add", queue=self.place, jobs=['{"name": "before"}'])
+        self.cluster.command("queue", "grant", self.place, "--user", self.place)
+        (id,) = owner.ask("add", queue=self.place, jobs=['{"name": "after"}'])
+        requests = {
+            "add": {"jobs": ['{"name": "forged"}']},
+            "work": {},
+            "schedule": {"cron": "@yearly", "job": "forged", "options": {}},
+            "clear": {},
+            "state": {"job": id},
+            "result": {"job": id, "timeout": 0},
+        }
+        for request, members in requests.items():
+            with self.assertRaisesRegex(PlayerError, rf"{self.place} \w+.*\(not-allowed\)", msg=request):
+                member.ask(request, queue=self.place, **members)
+        self.assertEqual(owner.ask("counts", queue=self.place), [2, 0, 0, 0])
+        owner.later("work", queue=self.place)
+        self.assertEqual(owner.ask("result", queue=self.place, job=id, timeout=FORGOTTEN), "after")
+        self.assertEqual((owner.begun, member.begun), (["before", "after"], []))
+
+    def test_retries_and_schedules_work_beside_over_100000_delayed_jobs(self):
+        self.assertEqual(self.one.ask("counts", queue=self.cluster.backlog()), [0, BACKLOG, 0, 0])
+        (delayed,) = self.add({"name": "delayed"}, delay=1)
+        (retried,) = self.add({"name": "retried", "fails": True}, attempts=2, backoff=[1])
+        self.one.ask("schedule", queue=self.place, cron="@yearly", job='{"name": "report"}', options={})
+        self.make_due()
+        worker = self.work()
+        self.wait_until(delayed, "done")
+        self.assertEqual(self.wait_until(retried, "failed")[1], 2)
+        self.wait(lambda: "report" in worker.begun)
+        # The schedule's next run is delayed, too.
+        self.wait(self.ticks)
