@@ -105,8 +105,6 @@ class QueuePromises(QueuePromise):
 
     def test_a_worker_that_is_terminated_finishes_the_job_at_hand(self):
         self.need("add", "work", "result")
-        if self.library.name.startswith("python"):
-            self.skipTest("its player does not work in the main thread, which alone gets signals; Tests/Clients/python has this test")
         first, second = self.add({"name": "first", "waits": 10}, {"name": "second"})
         worker = self.start()
         work = self.begin(worker, "first")

@@ -8,8 +8,10 @@ import signal
 import sys
 import threading
 import time
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Future, ThreadPoolExecutor
+from functools import partial
 from pathlib import Path
+from queue import SimpleQueue
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[3] / "Clients/python"))
 
@@ -21,14 +23,44 @@ from starling.values import from_json, to_json
 SESSION = 30
 
 
+class MainThread:
+    """Runs a blocking `work` in the main thread, as programs do. Python handles SIGTERM only there."""
+
+    def __init__(self):
+        self.calls, self.is_busy = SimpleQueue(), False
+
+    async def call(self, function, *arguments, **named):
+        """Uses another thread if the main thread is busy."""
+        if self.is_busy:
+            return await asyncio.to_thread(function, *arguments, **named)
+        self.is_busy, result = True, Future()
+        self.calls.put((partial(function, *arguments, **named), result))
+        try:
+            return await asyncio.wrap_future(result)
+        finally:
+            self.is_busy = False
+
+    def serve(self):
+        """Runs the calls until `stop`."""
+        for function, result in iter(self.calls.get, None):
+            try:
+                result.set_result(function())
+            except Exception as error:
+                result.set_exception(error)
+
+    def stop(self):
+        self.calls.put(None)
+
+
 class Player:
     """The requests that the suite can send.
 
     - call: calls a function of the client, blocking or not, and awaits its result.
+    - call_work: the same for `work`.
     """
 
-    def __init__(self, client, call, say):
-        self.client, self.call, self.say = client, call, say
+    def __init__(self, client, call, call_work, say):
+        self.client, self.call, self.call_work, self.say = client, call, call_work, say
         self.jobs, self.locks, self.queues, self.subscriptions = {}, {}, {}, []
 
     async def write(self, space, tuple, lease=None):
@@ -67,7 +99,7 @@ class Player:
         self.queues[queue] = self.client.queue(queue)
         is_plain = isinstance(self.client, starling.Client)
         function = self.do if is_plain else self.do_asynchronously
-        return await self.call(self.queues[queue].work, function, attempts=attempts, concurrency=concurrency, on_failure=self.report)
+        return await self.call_work(self.queues[queue].work, function, attempts=attempts, concurrency=concurrency, on_failure=self.report)
 
     def report(self, failure):
         self.say({"failure": [failure.attempt, failure.retry_in is None, failure.headers.get("trace")]})
@@ -175,16 +207,16 @@ async def awaiting(function, *arguments, **named):
     return await function(*arguments, **named)
 
 
-def connect(kind, say):
+def connect(kind, main_thread, say):
     """The player of a kind."""
     if kind == "plain":
-        return Player(starling.connect(session_timeout=SESSION), asyncio.to_thread, say)
-    return Player(aio.connect(transport="zeromq" if kind == "zeromq" else "http", session_timeout=SESSION), awaiting, say)
+        return Player(starling.connect(session_timeout=SESSION), asyncio.to_thread, main_thread.call, say)
+    return Player(aio.connect(transport="zeromq" if kind == "zeromq" else "http", session_timeout=SESSION), awaiting, awaiting, say)
 
 
 def main(kind):
     """Answers each line of the input, side by side."""
-    speaking = threading.Lock()
+    speaking, main_thread = threading.Lock(), MainThread()
 
     def say(words):
         with speaking:
@@ -200,15 +232,26 @@ def main(kind):
         except ValueError as error:
             say({"id": id, "error": "malformed", "message": str(error)})
 
+    def listen(stop):
+        try:
+            for line in sys.stdin:
+                asyncio.run_coroutine_threadsafe(answer(**json.loads(line)), loop)
+        finally:
+            stop()
+
     try:
-        player = connect(kind, say)
+        player = connect(kind, main_thread, say)
     except starling.StarlingError as error:
         player = error
     loop = asyncio.new_event_loop()
     loop.set_default_executor(ThreadPoolExecutor(64))
-    threading.Thread(target=loop.run_forever, daemon=True).start()
-    for line in sys.stdin:
-        asyncio.run_coroutine_threadsafe(answer(**json.loads(line)), loop)
+    if kind == "plain":
+        threading.Thread(target=loop.run_forever, daemon=True).start()
+        serve, stop = main_thread.serve, main_thread.stop
+    else:
+        serve, stop = loop.run_forever, partial(loop.call_soon_threadsafe, loop.stop)
+    threading.Thread(target=listen, args=[stop], daemon=True).start()
+    serve()
 
 
 main(sys.argv[1])
