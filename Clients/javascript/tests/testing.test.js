@@ -157,3 +157,15 @@ test("a second result for an id is not dropped silently", async (context) => {
     await queue.work((job) => job, { timeout: 0 });
     assert.match(lines.join(), /is dropped, because its id already has a result/);
 });
+
+test("a queue's methods accept a job's id as the string that JSON carries", async (context) => {
+    const { queue } = await quiet(context);
+    const id = String(await queue.add("ann", { attempts: 1 }));
+    assert.equal((await queue.state(id)).status, "waiting");
+    await queue.work(() => assert.fail("away"), { timeout: 0 });
+    assert.equal(JSON.parse(JSON.stringify(await queue.failed()))[0].id, id);
+    const again = String(await queue.retry(id));
+    await queue.work((_, { progress }) => progress("half").then(() => queue.progress(again)), { timeout: 0 });
+    assert.equal(await queue.result(again), "half");
+    assert.equal(await queue.delete(String(await queue.add("bob"))), true);
+});
