@@ -12,6 +12,7 @@ from pathlib import Path
 from types import FrameType
 from typing import Never
 
+import delayed
 import failover
 import first_clients
 import idle
@@ -129,6 +130,7 @@ MODES: dict[str, tuple[Parse, Run]] = {
     "profiles": (profiles.parse, profiles.run),
     "pictures": (pictures.parse, pictures.run),
     "waiting": (waiting.parse, waiting.run),
+    "delayed": (delayed.parse, delayed.run),
     "queue": (work_queue.parse, run_matrix),
 }
 
