@@ -136,19 +136,20 @@ let social = folder(
             ]),
         module("Pictures", ["CSandbox", "CVips", "InputFiles", "Zlib"]),
         module("WebPush", ["OutgoingHTTP", crypto]),
-        module("Federation", ["WebBasics", "Sodium", "TupleSpace", "TupleJSON", cryptoExtras]),
+        module("RichText", ["WebBasics"]),
+        module("Federation", ["WebBasics", "Sodium", "TupleSpace", "TupleJSON", "RichText", cryptoExtras]),
         module(
             "Microblog",
             [
                 "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Timeouts", "Sodium", "Blobs",
                 "Pictures",
-                "TupleSpace", "TupleJSON", "Federation", heap,
+                "TupleSpace", "TupleJSON", "RichText", "Federation", heap,
             ]),
         module(
             "AccountArchives",
             [
                 "InputFiles", "Localization", "WebBasics", "Zlib", "Blobs", "Pictures", "TupleSpace", "TupleJSON",
-                "Federation",
+                "RichText", "Federation",
                 "Microblog",
             ]),
     ])
@@ -176,7 +177,7 @@ let web = folder(
             "MicroblogHTTP",
             [
                 "InputFiles", "Localization", "WebBasics", "Sodium", "Zlib", "ClusterStatus", "TupleSpace", "TupleJSON",
-                "Pictures",
+                "RichText", "Pictures",
                 "Microblog", "HTTPServer", hummingbird, httpTypes, nioCore,
             ]),
         module(
@@ -191,7 +192,8 @@ let web = folder(
             [
                 "InputFiles", "Localization", "WebBasics", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace",
                 "TupleJSON",
-                "Queues", "Pictures", "Federation", "Microblog", "AccountArchives", "HTTPServer", "MicroblogHTTP",
+                "Queues", "Pictures", "RichText", "Federation", "Microblog", "AccountArchives", "HTTPServer",
+                "MicroblogHTTP",
                 "TupleAPI", hummingbird,
                 httpTypes, nioCore, server("Mustache", "swift-mustache"),
             ]),
@@ -200,7 +202,7 @@ let web = folder(
             [
                 "CVersion", "Localization", "WebBasics", "Sodium", "TupleSpace", "TupleJSON", "Blobs", "Pictures",
                 "OutgoingHTTP",
-                "WebPush", "Federation",
+                "WebPush", "RichText", "Federation",
                 "Microblog",
                 "HTTPServer", "MicroblogHTTP", hummingbird, logging, httpTypes, nioCore,
             ]),
@@ -210,7 +212,8 @@ let web = folder(
                 "CVersion", "InputFiles", "Localization", "Timeouts", "WebBasics", "Sodium", "TupleSpace", "TupleJSON",
                 "Pictures",
                 "OutgoingHTTP",
-                "Federation", "Microblog", "HTTPServer", "MicroblogHTTP", hummingbird, logging, httpTypes, nioCore,
+                "RichText", "Federation", "Microblog", "HTTPServer", "MicroblogHTTP", hummingbird, logging, httpTypes,
+                nioCore,
             ]),
         module(
             "LegacyClients",
@@ -221,7 +224,10 @@ let web = folder(
             ]),
         module(
             "LinkPreviews",
-            ["WebBasics", "Zlib", "OutgoingHTTP", "TupleSpace", "TupleJSON", "Federation", "Microblog", logging]),
+            [
+                "WebBasics", "Zlib", "OutgoingHTTP", "TupleSpace", "TupleJSON", "RichText", "Federation", "Microblog",
+                logging,
+            ]),
         module(
             "Gateways",
             [
@@ -255,7 +261,8 @@ let programs: [Target] = [
             "Replica",
             "Simulation",
             "Lab", "Queues", "StarlingClient", "ClusterStatus", "PeerTransport", "Cluster",
-            "Certificates", "TupleJSON", "Federation", "Microblog", "AccountArchives", "HTTPServer", "TupleAPI",
+            "Certificates", "TupleJSON", "RichText", "Federation", "Microblog", "AccountArchives", "HTTPServer",
+            "TupleAPI",
             "LegacyClients", "Gateways",
             "Blobs", "Pictures", "ObjectStorage", "OutgoingHTTP",
             argumentParser,
@@ -350,21 +357,24 @@ let socialTests = folder(
         tests(
             "PicturesTests", ["picture-trial", "service-filter", "Pictures", "InputFiles", "ByteCoding", "Zlib"],
             exclude: ["Samples"]),
+        tests("RichTextTests", ["RichText", "ByteCoding"]),
         tests("WebPushTests", ["TestReceiver", "WebPush", "OutgoingHTTP", crypto]),
         tests(
             "AccountArchivesTests",
-            ["AccountArchives", "Microblog", "Federation", "Localization", "TupleJSON", "WebBasics"]),
+            ["AccountArchives", "Microblog", "RichText", "Federation", "Localization", "TupleJSON", "WebBasics"]),
         tests(
             "MicroblogTests",
             [
-                "WebBasics", "Federation", "Microblog", "AccountArchives", "InputFiles", "Localization", "Blobs",
+                "WebBasics", "RichText", "Federation", "Microblog", "AccountArchives", "InputFiles", "Localization",
+                "Blobs",
                 "Pictures",
                 "TupleJSON", "TupleSpace", "Sodium",
             ]),
         tests(
             "FederationTests",
             [
-                "TestPlan", "Federation", "Simulation", "Replica", "Raft", "TupleSpace", "TupleJSON", "Sodium",
+                "TestPlan", "RichText", "Federation", "Simulation", "Replica", "Raft", "TupleSpace", "TupleJSON",
+                "Sodium",
                 "ByteCoding",
             ]),
     ])
@@ -431,6 +441,7 @@ let webTests = folder(
             "GatewaysTests",
             [
                 "TestGateway", "TestReceiver", "Gateways", "HTTPServer", "Microblog", "Pictures", "ClusterStatus",
+                "Federation",
                 "Raft",
                 "TupleSpace", "Certificates", "ZeroMQ", logging, httpTypes,
             ]),
@@ -447,7 +458,8 @@ let verificationTests = folder(
             "FuzzingTests",
             [
                 "ByteCoding", "WebBasics", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica",
-                "Simulation", "StarlingClient", "Certificates", "PeerTransport", "Cluster", "TupleJSON", "Federation",
+                "Simulation", "StarlingClient", "Certificates", "PeerTransport", "Cluster", "TupleJSON", "RichText",
+                "Federation",
                 "Microblog",
                 "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "LinkPreviews",
                 nioCore,

@@ -113,28 +113,33 @@ let package = Package(
                 "Replica", "ClientProtocol", "ClusterStatus", "PeerTransport", "Blobs",
             ]),
         module("TupleJSON", ["ByteCoding", "TupleSpace"]),
+        module("RichText", ["WebBasics"]),
         module(
             "Federation",
-            ["WebBasics", "Sodium", "TupleSpace", "TupleJSON", .product(name: "CryptoExtras", package: "swift-crypto")]),
+            [
+                "WebBasics", "Sodium", "TupleSpace", "TupleJSON", "RichText",
+                .product(name: "CryptoExtras", package: "swift-crypto"),
+            ]),
         module(
             "Microblog",
             [
                 "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Timeouts", "Sodium", "Blobs",
                 "Pictures",
-                "TupleSpace", "TupleJSON", "Federation", heap,
+                "TupleSpace", "TupleJSON", "RichText", "Federation", heap,
             ]),
         module("LegacyClients", ["TupleSpace"], sources: ["XMLRPC"]),
         module(
             "OutgoingHTTP", ["WebBasics"],
             sources: ["OutgoingURL.swift", "OutgoingURL+References.swift"]),
         module(
-            "LinkPreviews", ["WebBasics", "TupleJSON", "Federation", "Microblog", "OutgoingHTTP"],
+            "LinkPreviews", ["WebBasics", "TupleJSON", "RichText", "Federation", "Microblog", "OutgoingHTTP"],
             sources: ["PageEncoding.swift", "PageHead.swift"]),
         .target(
             name: "Fuzzing",
             dependencies: [
                 "ByteCoding", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "WriteAheadLog", "Replica",
-                "Simulation", "StarlingClient", "Certificates", "PeerTransport", "Cluster", "TupleJSON", "Federation",
+                "Simulation", "StarlingClient", "Certificates", "PeerTransport", "Cluster", "TupleJSON", "RichText",
+                "Federation",
                 "Microblog", "WebBasics", "LegacyClients", "Blobs", "Pictures", "OutgoingHTTP", "LinkPreviews",
                 .product(name: "NIOCore", package: "swift-nio"),
             ],

@@ -4,6 +4,7 @@ import unittest
 from pathlib import Path
 
 import mix
+import mix_content
 
 
 def measured(used):
@@ -22,6 +23,7 @@ def page(**results):
         "command": "script/bench mix",
         "machine": {"cores": "2"},
         "posts": 1 << 20,
+        "plain": False,
         "results": results,
         "versions": {"after": "x"},
     }
@@ -53,6 +55,35 @@ class MixTest(unittest.TestCase):
         posts = [step["tuple"] for step in steps if step["space"] == "limited"]
         self.assertTrue(all(len(post[2]) == 250 and len(post[4]["map"]["uri"]) == 80 for post in posts))
         self.assertEqual(len({post[4]["map"]["uri"] for post in posts}), 500)
+
+    def test_posts_show_their_authors_pictures_and_have_edits(self):
+        pictures, tuples = [], []
+
+        def store(steps):
+            pictures.extend(step["write"]["tuple"] for step in steps)
+            return list(range(len(pictures) - len(steps), len(pictures)))
+
+        for first, size in mix.blocks(5000, plain=False):
+            steps = mix.rich_block(first, size, "", store)
+            self.assertLessEqual(len(steps), mix.STEPS)
+            tuples += [step["write"]["tuple"] for step in steps]
+        details = [fields for fields in tuples if fields[0] == "details"]
+        shown = {image["map"]["id"]: fields[1] for fields in details for image in fields[3]["map"].get("images", [])}
+        self.assertEqual(shown, {number: picture[0] for number, picture in enumerate(pictures)})
+        self.assertEqual((len(pictures), sum(fields[0] == "edit" for fields in tuples)), (1000, 250))
+
+    def test_spans_cover_their_words(self):
+        message, details = mix_content.remote_content("x" * 250, "b.example", 7, set(mix_content.REMOTE_SHARES))
+        words = [message[start : start + length] for _, start, length, *_ in details["spans"]]
+        self.assertEqual(words, ["@carl@b.example", details["card"], "#topic7", "#place7", "good news"])
+        self.assertEqual(len(message), 250)
+
+    def test_remote_edits_name_their_posts(self):
+        tuples = [step["write"]["tuple"] for step in mix.elsewhere(0, 333, plain=False)]
+        edits = [fields for fields in tuples if fields[0] == "edit"]
+        self.assertTrue(edits)
+        for edit in edits:
+            self.assertEqual(tuples[edit[2]["id-of"] - 1][0], edit[1])
 
     def test_the_page_compares_two_programs(self):
         with tempfile.TemporaryDirectory() as directory:

@@ -25,6 +25,8 @@ struct SiteCommand: AsyncParsableCommand {
             "A phone number, an e-mail address or a web address. People who are signed out can't write to an @name.",
             valueName: "text"))
     var contact: String?
+    @Option(help: ArgumentHelp("The maximum number of characters in a post, from 500 to 5000.", valueName: "n"))
+    var postLength: Int?
     @Option(help: ArgumentHelp("A rule; may be repeated. These replace all previous rules.", valueName: "text"))
     var rule: [String] = []
     @Option(
@@ -75,6 +77,7 @@ struct SiteCommand: AsyncParsableCommand {
         if let description { site.description = description }
         if let about { site.about = about }
         if let contact { site.contact = contact }
+        if let postLength { site.postLength = postLength }
         if !rule.isEmpty { site.rules = rule }
         return site
     }

@@ -1,3 +1,4 @@
+import RichText
 import Federation
 import Microblog
 import InputFiles

@@ -73,7 +73,15 @@ package enum FederationLimits {
     /// How long a remote actor is kept whom no post, follow, like, block or rule names.
     package static let personMilliseconds = 30 * day
     package static let people = 50_000
-    package static let personBytes = 4 << 10
+    package static let personBytes = 16 << 10
+    package static let addressBytes = 600
+    /// The mentions, the hashtags and the custom emoji of one post, each.
+    package static let tags = 50
+    package static let attachments = 16
+    package static let descriptionLength = 10_000
+    package static let pollOptions = 20
+    package static let pins = 10
+    package static let relays = 20
     /// How long a suspension or an instance block can be lifted without loss.
     package static let suspensionMilliseconds = 30 * day
     /// How long a remote post is kept that was neither written to nor chosen by a local user.
@@ -83,12 +91,14 @@ package enum FederationLimits {
     /// How long an activity can be undone by its id alone.
     package static let undoMilliseconds = 90 * day
     package static let posts = 200_000
-    package static let postBytes = 4 << 10
+    package static let postBytes = 64 << 10
+    /// How long a post is kept that only a relay has offered.
+    package static let relayedPostMilliseconds = 2 * day
     /// The memory of the remote posts that expire, unless a small server allows less.
     package static let postMemory = 250_000_000
     package static let markMilliseconds = 7 * day
     package static let marks = 200_000
     package static let rules = 50_000
-    /// The size of each server's cache of remote pictures.
+    /// The size of each server's cache of remote files. Video and audio get half of it.
     package static let pictureBytes: UInt64 = 1 << 30
 }

@@ -42,6 +42,10 @@ package struct SiteAddress: Hashable, Sendable, CustomStringConvertible {
     package func outbox(of name: String) -> String { "\(person(name))/outbox" }
     package func followers(of name: String) -> String { "\(person(name))/followers" }
     package func following(of name: String) -> String { "\(person(name))/following" }
+    package func featured(by name: String) -> String { "\(person(name))/featured" }
+    package func quoteRequest(for post: UInt64) -> String { "\(self.post(post))#quote-request" }
+    /// The id of an approval by the author of a post: see `Interaction.token`.
+    package func approval(_ token: String, about post: UInt64) -> String { "\(self.post(post))/approvals/\(token)" }
     /// The list of the replies to a post: see `OutgoingCollection.replies`.
     package func replies(to post: UInt64) -> String { "\(self.post(post))/replies" }
 

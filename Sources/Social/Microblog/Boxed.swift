@@ -12,3 +12,7 @@ package struct Boxed<Value: Equatable & Sendable>: Equatable, Sendable {
         set { box = newValue.map(Box.value) }
     }
 }
+
+extension Boxed: Hashable where Value: Hashable {
+    package func hash(into hasher: inout Hasher) { hasher.combine(wrappedValue) }
+}

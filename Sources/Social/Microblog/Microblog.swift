@@ -74,7 +74,7 @@ package final class Microblog: Sendable {
         let log = FailureLog(settings.log)
         let database = BlogDatabase(
             store: store, index: BlogIndex(blobs: settings.blobs, clock: store.clock),
-            sendsRequests: settings.sendsRequests, log: log)
+            sendsRequests: settings.sendsRequests, log: log, featureLevel: settings.featureLevel)
         let pictures = PictureService(
             database: database, blobs: settings.blobs, processor: settings.pictures,
             uploads: UploadSpace(directory: directory), looseImageMilliseconds: settings.looseImageMilliseconds)

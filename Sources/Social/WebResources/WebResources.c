@@ -107,6 +107,9 @@ static const unsigned char data_mustache[] = {
 static const unsigned char devices_mustache[] = {
 #embed "Templates/devices.mustache"
 };
+static const unsigned char emoji_mustache[] = {
+#embed "Templates/emoji.mustache"
+};
 static const unsigned char error_mustache[] = {
 #embed "Templates/error.mustache"
 };
@@ -193,6 +196,9 @@ static const unsigned char queues_mustache[] = {
 };
 static const unsigned char relation_mustache[] = {
 #embed "Templates/relation.mustache"
+};
+static const unsigned char relays_mustache[] = {
+#embed "Templates/relays.mustache"
 };
 static const unsigned char scheduled_mustache[] = {
 #embed "Templates/scheduled.mustache"
@@ -362,6 +368,7 @@ static const struct web_resource resources[] = {
     {"conversation.mustache", conversation_mustache, sizeof conversation_mustache},
     {"data.mustache", data_mustache, sizeof data_mustache},
     {"devices.mustache", devices_mustache, sizeof devices_mustache},
+    {"emoji.mustache", emoji_mustache, sizeof emoji_mustache},
     {"error.mustache", error_mustache, sizeof error_mustache},
     {"embed.mustache", embed_mustache, sizeof embed_mustache},
     {"embedding.mustache", embedding_mustache, sizeof embedding_mustache},
@@ -391,6 +398,7 @@ static const struct web_resource resources[] = {
     {"federation.mustache", federation_mustache, sizeof federation_mustache},
     {"queues.mustache", queues_mustache, sizeof queues_mustache},
     {"relation.mustache", relation_mustache, sizeof relation_mustache},
+    {"relays.mustache", relays_mustache, sizeof relays_mustache},
     {"scheduled.mustache", scheduled_mustache, sizeof scheduled_mustache},
     {"search.mustache", search_mustache, sizeof search_mustache},
     {"settings.mustache", settings_mustache, sizeof settings_mustache},

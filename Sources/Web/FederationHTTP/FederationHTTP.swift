@@ -1,3 +1,6 @@
+import NIOCore
+import HummingbirdCore
+import MicroblogHTTP
 import CVersion
 import Federation
 import HTTPServer
@@ -44,7 +47,7 @@ package final class FederationHTTP: Sendable {
     let inboxes: OutgoingHTTP
     let deliveryTurns = HostTurns(
         perHost: DeliveryLimits.connections, inAll: DeliveryLimits.requests, overdue: DeliveryLimits.tasks)
-    private let pictures: PictureProxy
+    let media: RemoteMedia
 
     /// - Parameters:
     ///   - hosts: hosts in private networks that may be reached, too.
@@ -66,10 +69,9 @@ package final class FederationHTTP: Sendable {
         finder = RemoteResolver(microblog: microblog, client: client)
         microblog.federation.use(finder)
         signers = KnownSigners(microblog: microblog, client: client)
-        pictures = PictureProxy(
-            microblog: microblog, http: OutgoingHTTP(reach: .publicHosts(and: hosts)),
-            files: PictureFiles(
-                directory: directory.map { "\($0)/remote-pictures" }, limit: FederationLimits.pictureBytes))
+        media = RemoteMedia(hosts: hosts, directory: directory) { [federation = microblog.federation] in
+            !federation.refusesPictures(from: $0)
+        }
         var answers = OutgoingHTTP.Limits()
         // Only the status of an inbox's response matters.
         (answers.replyBytes, answers.cutsReplies) = (4 << 10, true)
@@ -89,7 +91,16 @@ package final class FederationHTTP: Sendable {
         var routes = Routes(.information)
         addInboxes(to: &routes)
         addCollections(to: &routes)
-        routes.on(.get, "/proxy/:url/:signature", .page) { [pictures] in try await pictures.respond(to: $0) }
+        let proxy = MediaProxy(microblog: microblog, media: media)
+        routes.on(.get, "/proxy/:url/:signature", .page) { try await proxy.respond(to: $0) }
+        routes.on(.get, "/posters/:name", .page, by: .readers) { context in
+            Response(
+                status: .ok,
+                headers: [
+                    .contentType: "image/png", .cacheControl: "public, max-age=604800", .accessControlAllowOrigin: "*",
+                ],
+                body: ResponseBody(byteBuffer: ByteBuffer(bytes: BlurredPoster.png(named: context.parameter("name")))))
+        }
         return routes
     }
 }

@@ -94,9 +94,11 @@ package enum GatewayLimits {
     package static let repliesPerPage = 100
     /// The number of newest posts from which the lists of topics and users are made.
     package static let recentPosts = 300
-    /// Characters of one message that a page shows. The message of a raw tuple may have 1 MiB.
-    package static let shownCharacters = 5_000
-    /// Bytes of the page's post form. Each of the message's 500 characters may take some 20 bytes when it is percent-encoded.
+    /// Bytes of one message that a page shows. The message of a raw tuple may have 1 MiB.
+    package static let shownBytes = 64 << 10
+    /// The same for a post in a list, which is folded long before that.
+    package static let listedBytes = 5_000
+    /// Bytes of the page's post form. Each byte of the message may take three when it is percent-encoded.
     package static let formBytes = 128 << 10
     /// Bytes of a form with somebody's own data, or with an archive of another service: some thirty thousand posts in Mastodon's format. Most of it
     /// is never in memory at the same time.

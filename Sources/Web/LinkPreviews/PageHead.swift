@@ -1,3 +1,4 @@
+import RichText
 import Federation
 import Microblog
 import OutgoingHTTP
@@ -16,7 +17,7 @@ struct PageHead {
         "description", "author", "application-name", "article:published_time",
     ]
     /// Elements whose text is not HTML. The tokenizer skips scripts and styles itself.
-    private static let opaque: Set = ["noscript", "template", "textarea", "iframe"]
+    private static let opaque: Set = ["noscript", "template", "textarea", "iframe", "svg"]
 
     private let values: [String: ArraySlice<UInt8>]
     private let encoding: PageEncoding
@@ -32,12 +33,9 @@ struct PageHead {
             guard let value, values[name] == nil, value.contains(where: { $0 > 0x20 }) else { return }
             values[name] = value.prefix(Self.valueLimit)
         }
-        reading: while let token = tags.next() {
-            guard case .tag(let tag) = token else { continue }
-            if tag.isEnd {
-                if tag.name == "head" { break }
-                continue
-            }
+        // Some frameworks put the tags into the body.
+        while let token = tags.next() {
+            guard case .tag(let tag) = token, !tag.isEnd else { continue }
             switch tag.name {
             case "html": keep("language", tag["lang"])
             case "title": keep("title", tags.text(of: "title"))
@@ -48,7 +46,7 @@ struct PageHead {
                 for key in ["property", "name"].map({ Self.ascii(tag[$0]) }) where Self.wanted.contains(key) {
                     keep(key, tag["content"])
                 }
-            case "body": break reading
+
             case let element where Self.opaque.contains(element): _ = tags.text(of: element)
             default: continue
             }

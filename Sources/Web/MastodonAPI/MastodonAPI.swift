@@ -206,10 +206,15 @@ package struct MastodonAPI: Sendable {
     }
 
     /// Adds a route whose response is the same for everybody who is not signed in. The response is cached until
-    /// something changes.
+    /// something changes: once for all of them, and for each session.
     func onKept(_ routes: inout Routes, _ pattern: String, _ answer: @escaping Answer) {
         on(&routes, .get, pattern, by: .shared) { call in
-            guard call.user == nil, call.context.application == nil else {
+            if let user = call.user {
+                return try await keeping(for: user, call) { call in
+                    try await call.context.amongReaders { _ in try await answer(call) }
+                }
+            }
+            guard call.context.application == nil else {
                 return try await call.context.amongReaders { _ in try await answer(call) }
             }
             return try await keeping(in: kept, call) { call, known in
@@ -227,6 +232,18 @@ package struct MastodonAPI: Sendable {
         try await keeping(in: keptForSessions, call, for: user.session.digest) { call, _ in try await answer(call) }
     }
 
+    /// Adds a personal list that apps poll. Its response is cached until the index changes, and made on the readers' threads.
+    func onPolled(
+        _ routes: inout Routes, _ pattern: String, needs scope: String,
+        _ answer: @escaping @Sendable (Call, SignedInUser) async throws -> Response
+    ) {
+        on(&routes, .get, pattern, needs: scope, by: .shared) { call, user in
+            try await keeping(for: user, call) { call in
+                try await call.context.amongReaders { _ in try await answer(call, user) }
+            }
+        }
+    }
+
     /// - Parameters:
     ///   - session: the only session that may get the response again; nil if everybody may.
     ///   - answer: makes the response. Its second parameter looks for a response once more.
@@ -241,13 +258,20 @@ package struct MastodonAPI: Sendable {
         let (address, revision) = (AnswerAddress(context, session: session), microblog.index.revision)
         // A client that names a consistency wants the current state, and not a cached response.
         let isCurrent = call.parameters["consistency"] != nil
+        // The address does not have the parameters in a body.
+        guard context.mediaType != "application/json" || call.parameters.values.count == context.query.count else {
+            return try await answer(call) { nil }
+        }
         let known = { isCurrent ? nil : cache.answer(at: address, revision: revision) }
         var response: Response
         if let known = known() {
             response = known
         } else {
             response = try await answer(self.call(context, call.parameters), known)
-            cache.keep(response, at: address, revision: revision)
+            // A long thread takes megabytes, and each session would have a copy.
+            if session == nil || response.body.contentLength ?? 0 <= 256 << 10 {
+                cache.keep(response, at: address, revision: revision)
+            }
         }
         if let left { response.headers.append(contentsOf: left.headers) }
         return response

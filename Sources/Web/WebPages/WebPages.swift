@@ -86,6 +86,9 @@ package struct WebPages: Sendable {
         addNewPassword(to: &routes)
         addOverview(to: &routes)
         addSite(to: &routes)
+        addEmoji(to: &routes)
+        addRelays(to: &routes)
+        addFederatedTimeline(to: &routes)
         addFederation(to: &routes)
         addInvitations(to: &routes)
         addStorage(to: &routes)
@@ -132,7 +135,7 @@ package struct WebPages: Sendable {
 
     /// A text with its links as HTML. Posts already know the people whom they mention: see `PostView`.
     func withLinks(_ text: String) -> String {
-        MessageHTML.render(text, people: microblog.accounts.people(mentionedIn: text))
+        TextHTML(people: microblog.accounts.people(mentionedIn: text)).html(ofPlain: text)
     }
 
     static let contentPolicy =

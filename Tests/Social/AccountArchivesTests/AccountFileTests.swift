@@ -1,5 +1,6 @@
 @testable import AccountArchives
 @testable import Microblog
+import RichText
 import Federation
 import Localization
 import Testing
@@ -83,7 +84,7 @@ struct AccountFileTests {
         #expect(
             HTMLText.text(
                 of: "<blockquote>he said</blockquote><ul><li>a</li><li>b</li></ul><a href='https://a.example'>here</a>")
-                == "he said\n\n- a\n- b\n\nhere (https://a.example)")
+                == "> he said\n\n- a\n- b\n\nhere (https://a.example)")
         #expect(HTMLText.text(of: "1 < 2 &copy; &#x41;&#66; & more") == "1 < 2 © AB & more")
     }
 

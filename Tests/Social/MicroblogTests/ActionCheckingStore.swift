@@ -69,7 +69,7 @@ final class CommittedActions: Sendable {
         var resolved = Action.other
         switch action {
         case .nothing: return
-        case .post(_, let step): resolved = written(by: step).map(Action.post) ?? .other
+        case .post(_, let step, _): resolved = written(by: step).map(Action.post) ?? .other
         case .edit(let id, _): resolved = .edit(id)
         case .delete(let id, let author): resolved = .delete(id, by: author)
         case .restore(let id, let author): resolved = .restore(id, by: author)
@@ -84,6 +84,7 @@ final class CommittedActions: Sendable {
             resolved = .changeProfile(of: name)
         case .deleteAccount(let name, let step): #expect(found(by: step).flatMap(Account.init)?.name.key == name.key)
         case .acceptFollower(let name, let step): #expect(found(by: step)?.tuple.fields[1].name == name)
+        case .vote, .pin: break
         case .move(let step): #expect(written(by: step) != nil)
         }
         actions.withLock { [resolved] in $0.append(resolved) }

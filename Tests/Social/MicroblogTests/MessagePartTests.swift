@@ -21,6 +21,8 @@ struct MessagePartTests {
             ("#a and (#b), @alice: see https://x.example/#c.", ["#a", "#b", "@alice", "https://x.example/#c"]),
             ("mail a@b.example, C# and &#39; and x#y", []),
             ("#123 #1a #dist-sys- #-x ##z", ["#1a", "#dist-sys", "#z"]),
+            ("`@media` @a `#include` #b", ["@a", "#b"]), ("```\n#if @x\n``` #c", ["#c"]), ("`` ` @x `` @a", ["@a"]),
+            ("`open @a\n#b`", ["@a", "#b"]), ("it`s @a, isn`t it", ["@a"]),
             ("#käse #東京", ["#käse", "#東京"]), ("@" + String(repeating: "a", count: 33), []), ("", []), ("#", []),
         ] as [(String, [String])])
     func parts(_ message: String, _ expected: [String]) { #expect(words(message) == expected) }

@@ -60,10 +60,10 @@ struct PostRulesTests {
 
     @Test("bound bytes too, since one character may have any number of them")
     func bytes() {
-        let tower = "e" + String(repeating: "\u{301}", count: 10_000)
+        let tower = "e" + String(repeating: "\u{301}", count: 16_000)
         #expect(tower.count == 1)
         #expect(
-            PostRules.problem(message: tower)?.description == "a message has at most 10000 bytes; this one has 20001")
+            PostRules.problem(message: tower)?.description == "a message has at most 32000 bytes; this one has 32001")
     }
 
     @Test("refuse messages that say nothing, and control characters but newline and tab")

@@ -202,6 +202,7 @@ struct FederatedSite {
     static func configure(_ configuration: inout GatewayConfiguration, _ peer: TestPeer, _ hosts: [String]) {
         configuration.publicAddress = PublicAddress("https://blog.example")
         configuration.outgoingHosts = peer.hosts(hosts)
+        configuration.previewHosts = peer.hosts(hosts)
         configuration.federationTimes.look = .milliseconds(20)
         configuration.federationTimes.turn = .milliseconds(50)
     }

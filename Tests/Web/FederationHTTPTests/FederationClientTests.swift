@@ -67,6 +67,26 @@ struct FederationClientTests {
         #expect(peer.requests.count == 1)
     }
 
+    @Test("may have any media type if they are WebFinger files, which static hosts serve")
+    func staticWebFinger() async throws {
+        let types = ["application/octet-stream", "text/plain; charset=utf-8", "text/html", ""]
+        let peer = try await TestPeer.start { request, _ in
+            let number = request.target.last?.wholeNumberValue ?? 0
+            return TestPeer.json(["subject": "acct:bea@b.example"], type: types[number])
+        }
+        let http = OutgoingHTTP(reach: .publicHosts(and: peer.hosts(["b.example"])))
+        let client = FederationClient(microblog: Microblog(store: InMemoryTupleStore()), http: http)
+        let site = try #require(Self.site)
+        for (number, type) in types.enumerated() {
+            let url = "https://b.example/.well-known/webfinger?resource=acct:bea@b.example&type=\(number)"
+            guard case .found(let document, _) = await client.get(Fetch(.webFinger, url), at: site) else {
+                Issue.record("a file of the type '\(type)' was refused")
+                continue
+            }
+            #expect(document["subject"]?.string == "acct:bea@b.example")
+        }
+    }
+
     @Test("may be gone for ever, or only for now")
     func absence() async throws {
         guard case .gone = try await fetch({ _, _ in .init(410) }).result else {

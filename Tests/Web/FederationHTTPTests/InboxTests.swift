@@ -139,6 +139,30 @@ struct InboxTests {
         }
     }
 
+    @Test("take deletions and reports from an instance that has reached its daily limit")
+    func cleanUp() async throws {
+        let peer = try await TestPeer.start()
+        try await FederatedSite.use(peer) { site in
+            let (client, id) = (site.client, try await site.post("hello"))
+            let post = JSON.string("https://blog.example/posts/\(id)")
+            let note: JSON = [
+                "id": "https://b.example/p/1", "type": "Note", "attributedTo": .string(TestPeer.id(of: "bea")),
+                "content": "cheap watches", "to": ["as:Public", "https://blog.example/users/ada"],
+            ]
+            _ = try await peer.send("Create", note, to: client)
+            for _ in 1..<GatewayLimits.strangeActivities { _ = try await peer.send("Like", post, to: client) }
+            #expect(try await peer.send("Like", post, to: client).status == 429)
+
+            let before = try await site.app.ask("GET", "/api/v1/notifications").body
+            #expect(try await peer.send("Delete", "https://b.example/p/1", to: client).status == 202)
+            let after = try await site.app.ask("GET", "/api/v1/notifications").body
+            #expect(before.contains("cheap watches") && !after.contains("cheap watches"))
+            #expect(try await peer.send("Flag", post, to: client).status == 202)
+            let reports = try await site.ada.get("/moderation").body
+            #expect(reports.contains("b.example"))
+        }
+    }
+
     @Test("let in a thousand people of three instances who come at once, and each of them gets an Accept", .thorough)
     func manyFollowers() async throws {
         // Other instances are not on the same machine.

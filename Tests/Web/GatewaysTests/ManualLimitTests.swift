@@ -1,3 +1,4 @@
+import Federation
 import Foundation
 import Repository
 import HTTPServer
@@ -12,6 +13,12 @@ struct ManualLimitTests {
     private static let kept: [String: Int] = [
         "characters of a post": PostRules.messageLength.upperBound,
         "bytes of a post": PostRules.messageBytes,
+        "characters of a post, if an admin allows more": Site.postLengths.upperBound,
+        "characters of a content warning": BlogLimits.warningLength,
+        "bytes of a post that its page shows": GatewayLimits.shownBytes,
+        "bytes of a post that a list shows": GatewayLimits.listedBytes,
+        "custom emoji of the site": PictureService.emojiLimit,
+        "bytes of a custom emoji": PictureService.emojiBytes,
         "characters of a user name: letters A to Z, digits and `_`": PostRules.userLength.upperBound,
         "characters of a topic: no spaces and no `/`": PostRules.topicLength.upperBound,
         "options of a poll": Poll.optionCount.upperBound,
@@ -94,7 +101,32 @@ struct ManualLimitTests {
         "the same from an instance without follows in either direction": GatewayLimits.strangeActivities,
         "refused activities from one address": GatewayLimits.refusedActivities,
         "unknown remote users whom one person mentions": GatewayLimits.unknownMentions,
+
+        "remote posts that expire": FederationLimits.posts,
+        "bytes of those posts, or a quarter of the memory for tuples if that is less": FederationLimits.postMemory,
+        "days that they stay after their last reply or boost": days(FederationLimits.postMilliseconds),
+        "remote accounts that at most liked or boosted something": FederationLimits.people,
+        "days that an unused remote account stays": days(FederationLimits.personMilliseconds),
+        "days until the data of a blocked instance or a suspended remote account is deleted": days(
+            FederationLimits.suspensionMilliseconds),
+        "days in which a remote like, boost or block can be undone by its id alone": days(
+            FederationLimits.undoMilliseconds),
+        "ids that are kept for this": FederationLimits.marks,
+        "bytes of an incoming activity": FederationLimits.documentBytes,
+        "days for which a delivery is retried": days(FederationLimits.outboxMilliseconds),
+        "outgoing activities that one person's programs write as tuples in an hour": FederationLimits.entriesPerHour,
+        "the same for follows": FederationLimits.followsPerHour,
+        "days that a post stays if only a relay brought it": days(FederationLimits.relayedPostMilliseconds),
+        "relays": FederationLimits.relays,
+        "bytes of a stored remote post": FederationLimits.postBytes,
+        "its attachments": FederationLimits.attachments,
+        "options of its poll": FederationLimits.pollOptions,
+        "its mentions, hashtags and emoji, each": FederationLimits.tags,
+        "bytes of a stored remote profile": FederationLimits.personBytes,
+        "its pinned posts": FederationLimits.pins,
     ]
+
+    private static func days(_ milliseconds: UInt64) -> Int { Int(milliseconds / FederationLimits.day) }
 
     /// `1,000` or `16 MiB`; nil for words.
     private static func number(_ cell: String) -> Int? {

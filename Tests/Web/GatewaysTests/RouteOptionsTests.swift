@@ -31,6 +31,8 @@ struct RouteOptionsTests {
         /users/:user/inbox json none nothing
         /users/:user/outbox json all nothing
         /posts/:id/replies json all nothing
+        /posts/:id/approvals/:token json all nothing
+        /users/:user/featured json all nothing
         /users/:user/followers json all nothing
         /users/:user/following json all nothing
         """

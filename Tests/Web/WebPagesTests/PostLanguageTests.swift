@@ -32,7 +32,7 @@ struct PostLanguageTests {
             #expect(try await alice.get("/@alice").body.contains("<div class=\"content\" lang=\"de\">"))
             #expect(
                 try await alice.get("/posts/\(id)/history").body.contains(
-                    "<p class=\"message\" dir=\"auto\" lang=\"ja\">"))
+                    "<div class=\"message\" dir=\"auto\" lang=\"ja\">"))
         }
     }
 }

@@ -18,11 +18,11 @@ struct RenderingTests {
 
     @Test("http and https addresses become links, without the punctuation around them")
     func links() {
-        #expect(MessageHTML.render("see https://a.example/x.") == "see \(link("https://a.example/x")).")
-        #expect(MessageHTML.render("(http://a.example/b_(c))") == "(\(link("http://a.example/b_(c)")))")
-        #expect(MessageHTML.render("https://a.example/?x=1&y=2") == link("https://a.example/?x=1&amp;y=2"))
+        #expect(TextHTML().html(ofPlain: "see https://a.example/x.") == "see \(link("https://a.example/x")).")
+        #expect(TextHTML().html(ofPlain: "(http://a.example/b_(c))") == "(\(link("http://a.example/b_(c)")))")
+        #expect(TextHTML().html(ofPlain: "https://a.example/?x=1&y=2") == link("https://a.example/?x=1&amp;y=2"))
         #expect(
-            MessageHTML.render("http://a.example\nhttps://b.example")
+            TextHTML().html(ofPlain: "http://a.example\nhttps://b.example")
                 == "\(link("http://a.example"))\n\(link("https://b.example"))")
     }
 
@@ -32,25 +32,25 @@ struct RenderingTests {
             "javascript:alert(1)", "http://", "https:// x", "xhttp://a.example", "ftp://a.example", "http:/a",
             "https://...",
         ] {
-            #expect(!MessageHTML.render(text).contains("<a"), "\(text)")
+            #expect(!TextHTML().html(ofPlain: text).contains("<a"), "\(text)")
         }
         #expect(
-            MessageHTML.render(#"http://a.example/"onmouseover="x"#)
+            TextHTML().html(ofPlain: #"http://a.example/"onmouseover="x"#)
                 == link("http://a.example/") + "&quot;onmouseover=&quot;x")
     }
 
     @Test("names lead to those who have them, local or remote")
     func names() {
         let bob = Account(id: TupleID(1), name: "bob")
-        #expect(MessageHTML.render("@Bob", people: [bob]) == "<a href=\"/@bob\">@Bob</a>")
+        #expect(TextHTML(people: [bob]).html(ofPlain: "@Bob") == "<a href=\"/@bob\">@Bob</a>")
         // There is no eve.
-        #expect(MessageHTML.render("@Eve", people: [bob]) == "@Eve")
+        #expect(TextHTML(people: [bob]).html(ofPlain: "@Eve") == "@Eve")
         #expect(
-            MessageHTML.render("@bob@b.example", people: [bob])
+            TextHTML(people: [bob]).html(ofPlain: "@bob@b.example")
                 == "<a href=\"https://b.example/@bob\" rel=\"nofollow noopener noreferrer\">@bob@b.example</a>")
-        let parts = MessagePart.parts(of: "\n@BOB\n\n\n\n@eve\nc")
+        let text = "\n@BOB\n\n\n\n@eve\nc"
         #expect(
-            MessageHTML.paragraphs(parts, origin: "http://x", people: [bob])
+            TextHTML(origin: "http://x", people: [bob]).html(ofPlain: text)
                 == "<p><span class=\"h-card\"><a href=\"http://x/@bob\" class=\"u-url mention\">@<span>BOB</span></a></span></p><p>@eve<br />c</p>"
         )
     }

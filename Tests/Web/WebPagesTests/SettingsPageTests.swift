@@ -166,7 +166,7 @@ struct SettingsPageTests {
             // As earlier pages sent it.
             _ = try await bob.send("/posts/\(id)/edit", [("message", "Wheat"), token])
             let page = try await bob.get("/posts/\(id)/history").body
-            for word in ["Rye", "Spelt", "Wheat"] { #expect(page.contains(">\(word)</p>"), "\(page)") }
+            for word in ["Rye", "Spelt", "Wheat"] { #expect(page.contains(">\(word)</div>"), "\(page)") }
             #expect(page.matches(of: #/<bdi>Gluten/#).count == 2)
             #expect(try await alice.get("/posts/\(id)/history").status == 404)
             #expect(try await TestBrowser(bob.client, "x").get("/posts/\(id)/history").status == 404)

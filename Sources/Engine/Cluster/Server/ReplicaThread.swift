@@ -245,6 +245,8 @@ final class ReplicaThread<Files: FileSystem> {
         case .pieceRefused(let sender, let reason): replica.noteRefused(sender, reason)
         case .installed(let machine, let metadata):
             replica.installed(machine, metadata)
+            // The snapshot may stand for a purge.
+            storage.perform(.endSegment)
             compactBefore = metadata.index.next
         case .notLoaded(let metadata, let reason):
             if replica.isInstalling(metadata) { onFailure(reason) }

@@ -68,6 +68,8 @@ enum StarlingFile {
         if !post.audience.isEmpty { add("audience", .array(post.audience.map { .name($0) })) }
         if !post.details.warning.isEmpty { add("warning", .string(post.details.warning)) }
         if post.details.isSensitive { add("sensitive", true) }
+        if post.details.isMarkdown { add("markdown", true) }
+        if post.details.replyPolicy != .everybody { add("replies", .string(post.details.replyPolicy.rawValue)) }
         add("language", post.details.language.map { .string($0) })
         if !post.imageDescriptions.isEmpty {
             add("images", .array(post.pictures.map(picture)))
@@ -149,6 +151,8 @@ enum StarlingFile {
         post.audience = value["audience"]?.elements.compactMap(\.name) ?? []
         post.details.warning = value["warning"]?.string ?? ""
         post.details.isSensitive = value["sensitive"]?.isTrue ?? false
+        post.details.isMarkdown = value["markdown"]?.isTrue ?? false
+        post.details.replyPolicy = value["replies"]?.string.flatMap(QuotePolicy.init(rawValue:)) ?? .everybody
         post.details.language = value["language"]?.string
         post.pictures = (value["images"]?.elements ?? []).map {
             .init(description: $0["description"]?.string ?? "", path: $0["file"]?.string)

@@ -24,8 +24,26 @@ package enum Documents {
                 "movedTo": ["@id": "as:movedTo", "@type": "@id"], "toot": "http://joinmastodon.org/ns#",
                 "discoverable": "toot:discoverable", "indexable": "toot:indexable", "schema": "http://schema.org#",
                 "PropertyValue": "schema:PropertyValue", "value": "schema:value", "suspended": "toot:suspended",
+                "Emoji": "toot:Emoji", "blurhash": "toot:blurhash", "votersCount": "toot:votersCount",
+                "focalPoint": ["@id": "toot:focalPoint", "@container": "@list"], "featured": link("toot:featured"),
+                "QuoteRequest": "https://w3id.org/fep/044f#QuoteRequest",
+                "QuoteAuthorization": "https://w3id.org/fep/044f#QuoteAuthorization",
+                "quote": link("https://w3id.org/fep/044f#quote"),
+                "quoteAuthorization": link("https://w3id.org/fep/044f#quoteAuthorization"),
+                "quoteUri": "http://fedibird.com/ns#quoteUri",
+                "_misskey_quote": "https://misskey-hub.net/ns#_misskey_quote",
+                "gts": "https://gotosocial.org/ns#", "ReplyRequest": "gts:ReplyRequest",
+                "ReplyAuthorization": "gts:ReplyAuthorization",
+                "interactionPolicy": link("gts:interactionPolicy"), "canQuote": link("gts:canQuote"),
+                "canReply": link("gts:canReply"),
+                "canLike": link("gts:canLike"), "canAnnounce": link("gts:canAnnounce"),
+                "automaticApproval": link("gts:automaticApproval"), "interactingObject": link("gts:interactingObject"),
+                "interactionTarget": link("gts:interactionTarget"),
+                "replyAuthorization": link("gts:replyAuthorization"), "approvedBy": link("gts:approvedBy"),
             ],
         ])
+
+    private static func link(_ term: String) -> JSON { ["@id": .string(term), "@type": "@id"] }
 
     /// Reads a document that another instance sent.
     /// - Returns: nil if it is no JSON object, or exceeds the limits for bytes and depth.
@@ -55,6 +73,24 @@ extension JSON {
     package var values: [JSON] { if case .array(let elements) = self { elements } else { [self] } }
     /// The ids of a member that may be a list or a single value.
     package var ids: [String] { values.compactMap(\.id) }
+    /// The id, if it may be stored and fetched.
+    var address: String? {
+        id.flatMap { $0.utf8.count <= FederationLimits.addressBytes && RemoteURL.isValid($0) ? $0 : nil }
+    }
+    /// Milliseconds since 1970.
+    var time: UInt64? { string.flatMap(WrittenTime.milliseconds) }
+    /// A number that is small enough for sums.
+    var count: Int? { integer.map { Int(min(max($0, 0), 1_000_000_000)) } }
+    /// A member with text, which may be given by language only, as in `contentMap`; empty if there is none.
+    func words(_ name: String) -> String {
+        if let text = self[name]?.string, !text.isEmpty { return text }
+        guard case .object(let languages)? = self["\(name)Map"] else { return "" }
+        return languages.first?.value.string ?? ""
+    }
+
+    /// The size of a collection.
+    package var total: Int? { self["totalItems"]?.count }
+
     /// The types of an object. Most have one.
     var types: [String] { self["type"]?.values.compactMap(\.string) ?? [] }
 

@@ -1,21 +1,12 @@
-import Foundation
+import RichText
 import TupleJSON
+import WebBasics
 
 /// A post of another service, as an ActivityStreams document describes it: https://www.w3.org/TR/activitystreams-vocabulary/#dfn-note
 package struct Note: Sendable {
     /// The people who may read a note. The raw values are those of `Visibility` in `Microblog`.
     package enum Audience: String, Sendable, CaseIterable {
         case `public`, unlisted, `private`, direct
-    }
-
-    package struct Attachment: Sendable {
-        /// Empty if there is none.
-        package var description: String
-        package var url: String?
-        /// The media type, such as `image/png`; empty if the document does not say.
-        package var mediaType: String
-        /// In pixels; nil if the document does not say.
-        package var size: (width: Int, height: Int)?
     }
 
     /// The address of the note, or empty if it has none.
@@ -30,15 +21,26 @@ package struct Note: Sendable {
     package var audience: Audience?
     /// The ids of the people to whom the note is addressed or whom it mentions.
     package var people: [String]
-    /// The text, followed by the options of a poll and its address, one per line.
-    package var message: String
-    /// The content warning, or empty if there is none.
+    package var tags: NoteTags
+    package var content: NoteContent
+    /// The content warning as plain text, or empty if there is none.
     package var warning: String
     package var isSensitive: Bool
     package var language: String?
     package var attachments: [Attachment]
+    package var poll: NotePoll?
+    /// The chosen option, if the note is a vote in the poll to which it replies.
+    package var vote: String?
     /// The id of the note that this one replies to.
     package var inReplyTo: String?
+    /// The id of the quoted post, and of the document by which its author approves (FEP-044f).
+    package var quote: String?
+    package var quoteApproval: String?
+    /// Nil if the document does not say.
+    package var replyRule: InteractionRule?
+    package var quoteRule: InteractionRule?
+    package var likes: Int?
+    package var boosts: Int?
     /// The address of the author.
     package var author: String
 
@@ -48,79 +50,63 @@ package struct Note: Sendable {
         guard let object = activity["object"]?.values.first, case .object = object else { return nil }
         id = object["id"]?.string ?? ""
         url = RemotePerson.link(object["url"], type: "text/html")
-        published = (object["published"] ?? activity["published"])?.string.flatMap(WrittenTime.milliseconds)
-        updated = object["updated"]?.string.flatMap(WrittenTime.milliseconds)
+        published = (object["published"] ?? activity["published"])?.time
+        updated = object["updated"]?.time
         let addressed = object["to"] == nil && object["cc"] == nil ? activity : object
-        author = (object["attributedTo"]?.values.first ?? activity["actor"])?.id ?? id
+        // PeerTube names the channel, too.
+        let authors = object["attributedTo"]?.values ?? []
+        let sender = activity["actor"]?.id
+        author =
+            (authors.first { $0.id == sender } ?? authors.first { !$0.types.contains("Group") } ?? authors.first)?.id
+            ?? sender ?? id
+        guard author.utf8.count <= 1_024 else { return nil }
         audience = Self.audience(addressed, by: author)
-        let tags = (object["tag"]?.values ?? []).filter { $0.types.contains("Mention") }
-        people = ["to", "cc"].flatMap { addressed[$0]?.ids ?? [] } + tags.compactMap { $0["href"]?.string }
-        // Other types, such as articles, have a title. Their summary is a content warning only if they are marked as
-        // sensitive.
-        let isNote = object.types.isEmpty || !Set(["Note", "Question"]).isDisjoint(with: object.types)
+        tags = NoteTags(object)
+        people = ["to", "cc"].flatMap { addressed[$0]?.ids ?? [] } + tags.mentions.map(\.id)
         isSensitive = object["sensitive"]?.isTrue ?? false
-        message = Self.message(object, title: isNote ? "" : object["name"]?.string ?? "", page: url ?? id)
-        warning = isNote || isSensitive ? HTMLText.text(of: object["summary"]?.string ?? "") : ""
+        content = NoteContent(object, page: url ?? id)
+        let summary = object.words("summary")
+        // Mastodon sends plain text, and some others send a paragraph.
+        let isHTML = content.page != nil || summary.hasPrefix("<p>") && summary.contains("</p>")
+        warning =
+            content.page != nil && !isSensitive ? "" : isHTML ? HTMLText.text(of: summary) : HTMLText.unescaped(summary)
         if case .object(let languages)? = object["contentMap"], languages.count == 1 { language = languages[0].name }
-        attachments = (object["attachment"]?.values ?? []).filter { !Self.isLink($0) }.map {
-            Attachment(
-                // GoToSocial writes the description as a summary.
-                description: ($0["name"] ?? $0["summary"])?.string?.trimmingCharacters(in: .whitespacesAndNewlines)
-                    ?? "",
-                url: $0["url"]?.string ?? RemotePerson.link($0, type: "image/"),
-                mediaType: ($0["mediaType"] ?? $0["url"]?.values.first?["mediaType"])?.string ?? "",
-                size: Self.size(of: $0))
-        }
+        language = language ?? object["language"]?["identifier"]?.string
+        (attachments, poll) = (Attachment.all(in: object), NotePoll(object))
         inReplyTo = object["inReplyTo"]?.values.first?.id
+        vote = inReplyTo != nil && content.source.isEmpty && attachments.isEmpty ? object["name"]?.string : nil
+        quote =
+            ["quote", "quoteUri", "quoteUrl", "_misskey_quote"].compactMap { object[$0]?.address }.first ?? tags.quote
+        quoteApproval = object["quoteAuthorization"]?.address
+        replyRule = InteractionRule(object["interactionPolicy"]?["canReply"], of: author, besides: people)
+        quoteRule = InteractionRule(object["interactionPolicy"]?["canQuote"], of: author)
+        (likes, boosts) = (object["likes"]?.total, object["shares"]?.total)
     }
 
-    /// Whether an attachment is only a link, which is also in the text.
-    private static func isLink(_ attachment: JSON) -> Bool {
-        attachment.string != nil || attachment.types.contains("Link") || attachment.types.contains("PropertyValue")
-    }
+    /// Whether the note has nothing to show.
+    var isEmpty: Bool { attachments.isEmpty && poll == nil && quote == nil && content.text().isEmpty }
 
-    private static func size(of attachment: JSON) -> (width: Int, height: Int)? {
-        let sides = ["width", "height"].compactMap { attachment[$0]?.integer }.filter { (1...100_000).contains($0) }
-        return sides.count == 2 ? (Int(sides[0]), Int(sides[1])) : nil
-    }
-
-    /// - Parameter page: the address where people can vote in a poll.
-    private static func message(_ object: JSON, title: String, page: String) -> String {
-        var content = object["content"]?.string
-        if content == nil, case .object(let languages)? = object["contentMap"] {
-            content = languages.first?.value.string
-        }
-        let text = [HTMLText.text(of: title), HTMLText.text(of: content ?? "")].filter { !$0.isEmpty }
-        // These are the options of a poll.
-        let choices = (object["oneOf"] ?? object["anyOf"])?.values.compactMap { $0["name"]?.string } ?? []
-        let poll = choices.isEmpty ? [] : choices.map { "- \($0)" } + [page]
-        return ([text.joined(separator: "\n\n")] + poll).filter { !$0.isEmpty }
-            .joined(separator: "\n")
+    /// The note as plain text, followed by the options of a poll and its address, one per line.
+    package var message: String {
+        let poll = poll.map { $0.options.map { "- \($0)" } + [url ?? id] } ?? []
+        return ([content.text(tags).text] + poll).filter { !$0.isEmpty }.joined(separator: "\n")
     }
 
     private static func audience(_ object: JSON, by author: String) -> Audience? {
         guard object["to"] != nil || object["cc"] != nil else { return nil }
-        func has(_ field: String, _ isMeant: (String) -> Bool) -> Bool {
-            (object[field]?.ids ?? []).contains(where: isMeant)
-        }
-        if has("to", Documents.everybody.contains) { return .public }
-        if has("cc", Documents.everybody.contains) { return .unlisted }
-        // A reply may go to somebody else's followers. The author's own followers must not get it then. Their list has
-        // the author's name in its address, as in `/users/bea/followers` and `/followers/bea`. An instance with one
-        // person may have both in one folder, as in `/ap/actor` and `/ap/followers`.
-        let name = author.split(separator: "/").last ?? ""
-        func isFollowers(_ list: String) -> Bool {
-            let parts = list.split(separator: "/")
-            return parts.contains("followers")
-                && (parts.contains(name) || parts.dropLast().elementsEqual(author.split(separator: "/").dropLast()))
-        }
-        return has("to", isFollowers) || has("cc", isFollowers) ? .private : .direct
+        let (to, cc) = (object["to"]?.ids ?? [], object["cc"]?.ids ?? [])
+        if to.contains(where: Documents.everybody.contains) { return .public }
+        if cc.contains(where: Documents.everybody.contains) { return .unlisted }
+        // A reply may go to somebody else's followers. The author's own followers must not get it then.
+        return (to + cc).contains { isFollowers($0, of: author) } ? .private : .direct
     }
 
-    /// The message if it fits, and otherwise its beginning and the address of the whole post.
-    package func message(upTo bytes: Int) -> String {
-        guard message.utf8.count > bytes else { return message }
-        let address = "\n\n\(url ?? id)"
-        return message.shortened(to: max(0, bytes - address.utf8.count)) + address
+    /// The list of followers has the author's name in its address, as in `/users/bea/followers` and `/followers/bea`. An instance with one person
+    /// may have both in one folder, as in `/ap/actor` and `/ap/followers`.
+    static func isFollowers(_ list: String, of author: String) -> Bool {
+        guard list.contains("followers") else { return false }
+        let (parts, own) = (list.split(separator: "/"), author.split(separator: "/"))
+        return parts.contains("followers")
+            && (parts.contains(own.last ?? "") || parts.dropLast().elementsEqual(own.dropLast()))
     }
 }

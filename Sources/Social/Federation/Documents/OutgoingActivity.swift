@@ -42,7 +42,7 @@ package struct OutgoingActivity: Sendable {
         let everybody: JSON = ["to": .list([Documents.everybody[0]])]
         switch action {
         case .post: return activity("Create", "\(post)#create", at: site).adding(note(at: site))
-        case .edit: return activity("Update", "\(post)#update/\(entry.id)", at: site).adding(note(at: site))
+        case .edit, .refresh: return activity("Update", "\(post)#update/\(entry.id)", at: site).adding(note(at: site))
         case .deleting, .delete:
             return activity("Delete", "\(post)#delete", at: site).adding(everybody)
                 .adding(["object": ["id": .string(post), "type": "Tombstone"]])
@@ -70,10 +70,18 @@ package struct OutgoingActivity: Sendable {
                 .adding(["to": .list([site.followers(of: entry.person)]), "object": .string(actor)])
                 .adding(["target": target(at: site)])
         case .report: return report(at: site)
+        case .pin, .unpin:
+            return activity(action == .pin ? "Add" : "Remove", "\(actor)#pins/\(entry.id)", at: site)
+                .adding(["object": .string(post), "target": .string(site.featured(by: entry.person))])
+        case .vote: return vote(at: site)
+        case .requestQuote: return quoteRequest(at: site)
+        case .acceptQuote, .rejectQuote: return response(to: .quote, isAccepted: action == .acceptQuote, at: site)
+        case .acceptReply, .rejectReply: return response(to: .reply, isAccepted: action == .acceptReply, at: site)
+        case .revokeQuote: return revocation(at: site)
         }
     }
 
-    private func activity(_ type: String, _ id: String, at site: SiteAddress) -> JSON {
+    func activity(_ type: String, _ id: String, at site: SiteAddress) -> JSON {
         ["id": .string(id), "type": .string(type), "actor": .string(entry.sender(at: site))]
     }
 
@@ -120,7 +128,7 @@ package struct OutgoingActivity: Sendable {
         return activity(type, id, at: site).adding(["to": [follower], "object": follow])
     }
 
-    private func target(at site: SiteAddress) -> JSON {
+    func target(at site: SiteAddress) -> JSON {
         switch object {
         case .note(let note): note.json(at: site, also: people)
         case .person(let person): person.json(at: site)

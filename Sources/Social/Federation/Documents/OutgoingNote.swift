@@ -1,16 +1,8 @@
+import RichText
 import TupleJSON
 
 /// A local post, as other instances receive it.
 package struct OutgoingNote: Sendable {
-    package struct Mention: Hashable, Sendable {
-        /// The person's id.
-        package var id: String
-        /// The full name, such as `bea@b.example`.
-        package var name: String
-
-        package init(id: String, name: String) { (self.id, self.name) = (id, name) }
-    }
-
     package struct Hashtag: Hashable, Sendable {
         package var word: String
         package var url: String
@@ -24,6 +16,9 @@ package struct OutgoingNote: Sendable {
         package var description: String
         package var width: Int
         package var height: Int
+        package var blurhash: String?
+        /// Two numbers from -1 to 1, or none.
+        package var focus: [Double] = []
 
         package init(url: String, mediaType: String, description: String, width: Int, height: Int) {
             (self.url, self.mediaType, self.description) = (url, mediaType, description)
@@ -51,8 +46,20 @@ package struct OutgoingNote: Sendable {
     /// The mentioned actors, and the author of the parent post: other instances notify only actors who are in this
     /// list.
     package var mentions: [Mention] = []
+    /// The ids of actors who are addressed, but not mentioned.
+    package var copies: [String] = []
     package var hashtags: [Hashtag] = []
     package var pictures: [Picture] = []
+    package var emoji: [CustomEmoji] = []
+    package var poll: NotePoll?
+    /// The ids of the quoted post, and of the approvals by its author and by that of the parent post.
+    package var quote: String?
+    package var quoteApproval: String?
+    package var replyApproval: String?
+    package var quoteRule: InteractionRule?
+    /// Nil if everybody who can read the post may reply.
+    package var replyRule: InteractionRule?
+    package var counts: (likes: Int, boosts: Int)?
 
     package init(
         id: UInt64, author: String, url: String, published: UInt64, audience: Note.Audience, content: String
@@ -72,7 +79,8 @@ package struct OutgoingNote: Sendable {
                 JSON.members(["type": "Hashtag", "href": .string($0.url), "name": .string("#\($0.word)")])
             }
         return .members([
-            "id": .string(site.post(id)), "type": "Note", "attributedTo": .string(site.person(author)),
+            "id": .string(site.post(id)), "type": .string(poll == nil ? "Note" : "Question"),
+            "attributedTo": .string(site.person(author)),
             "url": .string(url), "published": .time(published), "updated": updated.map { .time($0) },
         ])
         .adding(addresses(at: site, also: people))
@@ -80,16 +88,39 @@ package struct OutgoingNote: Sendable {
             .members([
                 "inReplyTo": inReplyTo.map { .string($0) }, "summary": .written(warning),
                 "sensitive": .bool(isSensitive || !warning.isEmpty), "content": .string(content),
-                "contentMap": language.map { .object([JSON.Member($0, .string(content))]) }, "tag": .array(tags),
+                "contentMap": language.map { .object([JSON.Member($0, .string(content))]) },
+                "tag": .array(tags + emoji.map(\.json)),
                 "attachment": .array(pictures.map(\.json)), "replies": .string(site.replies(to: id)),
-            ]))
+                "likes": counts.map { ["type": "Collection", "totalItems": .count($0.likes)] },
+                "shares": counts.map { ["type": "Collection", "totalItems": .count($0.boosts)] },
+            ])
+        ).adding(poll?.json ?? [:]).adding(interactions(at: site))
+    }
+
+    private func interactions(at site: SiteAddress) -> JSON {
+        let (quote, approval) = (quote.map(JSON.string), replyApproval.map(JSON.string))
+        // Older versions of GoToSocial forbid whatever a policy leaves out.
+        let open = InteractionRule(automatic: .everybody)
+        let policy = quoteRule.map { rule -> JSON in
+            .members([
+                "canQuote": rule.json(by: author, at: site),
+                "canReply": (replyRule ?? open).json(by: author, also: mentions.map(\.id), at: site),
+                "canLike": open.json(by: author, at: site),
+                "canAnnounce": [.public, .unlisted].contains(audience) ? open.json(by: author, at: site) : .none,
+            ])
+        }
+        return .members([
+            "quote": quote, "quoteUri": quote, "_misskey_quote": quote,
+            "quoteAuthorization": quoteApproval.map(JSON.string),
+            "replyAuthorization": approval, "approvedBy": approval, "interactionPolicy": policy,
+        ])
     }
 
     /// The members `to` and `cc`. An activity has the same ones as its note.
     func addresses(at site: SiteAddress, also others: [String]) -> JSON {
         let (everybody, followers) = (Documents.everybody[0], site.followers(of: author))
         var people: [String] = []
-        for id in mentions.map(\.id) + others where !people.contains(id) { people.append(id) }
+        for id in mentions.map(\.id) + copies + others where !people.contains(id) { people.append(id) }
         switch audience {
         case .public: return ["to": .list([everybody]), "cc": .list([followers] + people)]
         case .unlisted: return ["to": .list([followers]), "cc": .list([everybody] + people)]
@@ -99,10 +130,21 @@ package struct OutgoingNote: Sendable {
     }
 }
 
+extension CustomEmoji {
+    var json: JSON {
+        [
+            "id": .string("\(url)#emoji"), "type": "Emoji", "name": .string(":\(code):"),
+            "icon": ["type": "Image", "url": .string(url)],
+        ]
+    }
+}
+
 extension OutgoingNote.Picture {
     var json: JSON {
         .members([
             "type": "Image", "mediaType": .written(mediaType), "url": .string(url), "name": .written(description),
+            "blurhash": blurhash.map(JSON.string),
+            "focalPoint": focus.isEmpty ? .none : .array(focus.map { .double($0) }),
             "width": width > 0 ? .count(width) : .none, "height": height > 0 ? .count(height) : .none,
         ])
     }

@@ -1,3 +1,4 @@
+import RichText
 import TupleJSON
 
 /// The actor document of a local user, or of the instance actor.
@@ -15,6 +16,7 @@ package struct OutgoingPerson: Sendable {
     package var header: OutgoingNote.Picture?
     /// When the account was made, in milliseconds since 1970.
     package var published: UInt64 = 0
+    package var emoji: [CustomEmoji] = []
     package var isBot = false
     package var isSuspended = false
     package var isDiscoverable = false
@@ -40,7 +42,8 @@ package struct OutgoingPerson: Sendable {
             return [
                 "id": .string(id), "type": "Application", "preferredUsername": .string(site.host),
                 "name": .string(site.host), "url": .string(url.isEmpty ? "\(site)/" : url),
-                "inbox": .string(site.inbox), "manuallyApprovesFollowers": true, "publicKey": key,
+                "inbox": .string(site.inbox), "outbox": .string("\(id)/outbox"),
+                "endpoints": ["sharedInbox": .string(site.inbox)], "manuallyApprovesFollowers": true, "publicKey": key,
             ]
         }
         let rows = properties.map { row -> JSON in
@@ -51,7 +54,9 @@ package struct OutgoingPerson: Sendable {
             "name": .string(displayName.isEmpty ? name : displayName), "summary": .string(note),
             "url": .string(url.isEmpty ? id : url), "inbox": .string(site.inbox(of: name)),
             "outbox": .string(site.outbox(of: name)), "followers": .string(site.followers(of: name)),
-            "following": .string(site.following(of: name)), "endpoints": ["sharedInbox": .string(site.inbox)],
+            "following": .string(site.following(of: name)), "featured": .string(site.featured(by: name)),
+            "tag": emoji.isEmpty ? .none : .array(emoji.map(\.json)),
+            "endpoints": ["sharedInbox": .string(site.inbox)],
             // The day is enough, and tells less about the person.
             "published": published == 0 ? .none : .time(published - published % FederationLimits.day),
             "manuallyApprovesFollowers": .bool(approvesFollowers), "discoverable": .bool(isDiscoverable),

@@ -1,10 +1,13 @@
+import TupleSpace
+import RichText
 import Foundation
 import TupleJSON
 
 extension RemotePerson {
     private static let types: Set = ["Person", "Service", "Application", "Organization", "Group"]
-    private static let maximumProperties = 8
-    private static let maximumNoteBytes = 1_500
+    private static let maximumProperties = 16
+    private static let maximumValueBytes = 800
+    private static let maximumNoteBytes = 6_000
     private static let maximumNameBytes = 200
     private static let maximumAliases = 10
     private static let maximumAliasBytes = 300
@@ -33,13 +36,18 @@ extension RemotePerson {
         }
         url = Self.link(document["url"], type: "text/html") ?? id
         displayName = Self.line(document["name"]?.string ?? "", upTo: Self.maximumNameBytes)
-        note = HTMLText.text(of: document["summary"]?.string ?? "").shortened(to: Self.maximumNoteBytes)
+        let tags = NoteTags(document)
+        let bio = FormattedText(html: document["summary"]?.string ?? "", hashtags: tags.hashtags).shortened(
+            toBytes: Self.maximumNoteBytes)
+        (note, noteSpans, emoji) = (bio.text, bio.spans, tags.emoji)
         properties = (document["attachment"]?.values ?? []).lazy
             .filter { $0.types.contains("PropertyValue") }.prefix(Self.maximumProperties)
             .map { row in
-                Property(
-                    name: Self.line(row["name"]?.string ?? "", upTo: Self.maximumNameBytes),
-                    value: Self.line(HTMLText.text(of: row["value"]?.string ?? ""), upTo: Self.maximumNameBytes))
+                let value = FormattedText(html: row["value"]?.string ?? "").shortened(toBytes: Self.maximumValueBytes)
+                var property = Property(
+                    name: Self.line(row["name"]?.string ?? "", upTo: Self.maximumNameBytes), value: value.text)
+                property.spans = value.spans
+                return property
             }
         avatar = Self.link(document["icon"], type: "image/")
         header = Self.link(document["image"], type: "image/")
@@ -49,7 +57,11 @@ extension RemotePerson {
         created = document["published"]?.string.flatMap(WrittenTime.milliseconds)
         isIndexable = document["indexable"]?.isTrue ?? false
         approvesFollowers = document["manuallyApprovesFollowers"]?.isTrue ?? false
-        outbox = document["outbox"]?.id.flatMap { RemoteURL.areOfOneHost(id, $0) ? $0 : nil }
+        func collection(_ name: String) -> String? {
+            document[name]?.id.flatMap { RemoteURL.areOfOneHost(id, $0) ? $0 : nil }
+        }
+        (outbox, featured) = (collection("outbox"), collection("featured"))
+        (followers, following) = (collection("followers"), collection("following"))
         aliases = Array(
             (document["alsoKnownAs"]?.ids ?? []).lazy
                 .filter { $0.utf8.count <= Self.maximumAliasBytes && RemoteURL.isValid($0) }.prefix(Self.maximumAliases)
@@ -61,15 +73,9 @@ extension RemotePerson {
 
     /// Drops the least important parts until the actor fits into the limit.
     private mutating func makeFit() -> Bool {
-        func isTooLarge() -> Bool {
-            let texts = [
-                id, name, inbox, sharedInbox ?? "", keyID, key, url, displayName, note, avatar ?? "", header ?? "",
-                outbox ?? "", successor ?? "",
-            ]
-            let rows = properties.flatMap { [$0.name, $0.value] }
-            // Each text also has a length, and most have a name in the map.
-            return (texts + rows + aliases).reduce(160) { $0 + $1.utf8.count + 12 } > FederationLimits.personBytes
-        }
+        func isTooLarge() -> Bool { Value.list(fields).encodedByteCount > FederationLimits.personBytes }
+        while isTooLarge(), !emoji.isEmpty { emoji.removeLast() }
+        if isTooLarge() { noteSpans = [] }
         while isTooLarge(), !properties.isEmpty { properties.removeLast() }
         if isTooLarge() { header = nil }
         if isTooLarge() { note = "" }
@@ -84,7 +90,7 @@ extension RemotePerson {
         let words = text.unicodeScalars.split { scalar in
             scalar.value <= 0x20 || (0x7F...0x9F).contains(scalar.value) || scalar.properties.isWhitespace
         }
-        return words.map { String($0) }.joined(separator: " ").shortened(to: bytes)
+        return ReadableText.filter(words.map { String($0) }.joined(separator: " ")).shortened(to: bytes)
     }
 
     /// The URL in a member that may be a URL, an object with a URL, or a list of these.
@@ -102,13 +108,5 @@ extension RemotePerson {
 
 extension String {
     /// The beginning of the text, with `…` if something is missing.
-    func shortened(to bytes: Int) -> String {
-        guard utf8.count > bytes else { return self }
-        var text = ""
-        for character in self {
-            guard text.utf8.count + character.utf8.count + 3 <= bytes else { break }
-            text.append(character)
-        }
-        return text + "…"
-    }
+    func shortened(to bytes: Int) -> String { FormattedText(self).shortened(toBytes: bytes).text }
 }

@@ -19,12 +19,16 @@ struct Interpreter<Known: KnownState> {
     var isCurrent = false
     /// Milliseconds since 1970.
     var now = UInt64.max
+    /// The relay that signed the request, if one did.
+    var relay: Relay?
 
     /// - Parameters:
     ///   - person: the actor; nil if this instance does not know the actor. The activity may then turn out to have no
     ///     effect.
     ///   - isForwarded: whether the request is signed by somebody else.
     func effect(of activity: IncomingActivity, by person: RemotePerson?, isForwarded: Bool) -> ActivityEffect {
+        if let relay, let effect = effect(of: activity, from: relay, isForwarded: isForwarded) { return effect }
+        if !isForwarded, let effect = effect(ofResponse: activity, by: person) { return effect }
         switch activity.type {
         case "Create", "Update": return effect(ofNote: activity, by: person, isForwarded)
         case "Delete": return effect(ofDeletion: activity, by: person, isForwarded)
@@ -35,6 +39,9 @@ struct Interpreter<Known: KnownState> {
         case "Reject": return follower(in: activity, by: person).map { .apply(.reject($0)) } ?? .nothing
         case "Move": return effect(ofMove: activity, by: person)
         case "Flag": return effect(ofReport: activity)
+        case Interaction.quote.request: return effect(ofRequest: activity, to: .quote)
+        case Interaction.reply.request: return effect(ofRequest: activity, to: .reply)
+        case "Add", "Remove": return effect(ofPin: activity, by: person)
         default:
             guard let kind = kind(of: activity, by: person), !isBlocked(kind, by: person) else { return .nothing }
             return .apply(kind)
@@ -134,9 +141,10 @@ struct Interpreter<Known: KnownState> {
         return own == nil || fact == nil || own?.fact == fact ? name : nil
     }
 
-    /// Whether the activity accepts or rejects a follow by a local user, judging by the id of its object.
+    /// Whether the activity accepts or rejects a follow by a local user or this site, judging by the id of its object.
     func isAnswerToFollow(_ activity: IncomingActivity) -> Bool {
-        ["Accept", "Reject"].contains(activity.type) && site.follow(activity.objectID) != nil
+        ["Accept", "Reject"].contains(activity.type)
+            && (site.follow(activity.objectID) != nil || activity.objectID.hasPrefix(site.actor))
     }
 
     private func effect(ofMove activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
@@ -195,7 +203,10 @@ struct Interpreter<Known: KnownState> {
             let isByAuthor = post.isRemote && person.map { $0.name == post.author } ?? true
             return isByAuthor && activity.type == "Update" ? .edit(note) : nil
         }
-        guard !note.message.isEmpty || !note.attachments.isEmpty else { return nil }
+        if let option = note.vote, let poll = note.inReplyTo.flatMap({ localPost($0, for: person) }) {
+            return .vote(option, in: poll)
+        }
+        guard !note.isEmpty else { return nil }
         // A remote post that is not public may have been sent to several instances, so only local parents need a check.
         let answered = note.inReplyTo.flatMap { known.post(uri: $0) }
             .flatMap { $0.isRemote || canRead($0, person) ? $0 : nil }
@@ -208,6 +219,7 @@ struct Interpreter<Known: KnownState> {
         }
         var people = note.people.compactMap(localUser)
         if let answered, !answered.isRemote { people.append(answered.author) }
+        if let quoted = note.quote.flatMap({ localPost($0, for: person) }) { people.append(quoted.author) }
         let isBlocked = person.map { person in people.allSatisfy { known.isBlocked(person.name, $0) } } ?? false
         guard answered != nil || !people.isEmpty, people.isEmpty || !isBlocked else { return nil }
         return .post(note, answers: answered)
@@ -223,6 +235,9 @@ struct Interpreter<Known: KnownState> {
             return isKnown && !isForwarded ? .apply(.deleteAccount) : .nothing
         }
         guard RemoteURL.areOfOneHost(activity.objectID, activity.actor) else { return .nothing }
+        if isForwarded, let person, known.hasApproval(activity.objectID, by: person.name) {
+            return .object(activity.objectID)
+        }
         if let post = known.post(uri: activity.objectID) {
             guard post.isRemote, person.map({ $0.name == post.author }) ?? true || isForwarded else { return .nothing }
             return isForwarded ? .object(activity.objectID) : .apply(.delete(uri: activity.objectID))

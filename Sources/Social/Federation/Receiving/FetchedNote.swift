@@ -2,6 +2,8 @@
 package struct FetchedNote: Sendable {
     package var note: Note
     package var author: RemotePerson
+    /// Whether a relay offered the note.
+    package var isRelayed = false
 
     package init(_ note: Note, by author: RemotePerson) { (self.note, self.author) = (note, author) }
 }

@@ -88,7 +88,8 @@ package struct InboxRequest: Sendable {
         isForwarded = owner.map { $0.id != activity.actor } ?? (hosts[0] != hosts[1])
         let signer = owner ?? (isForwarded ? nil : known.person(id: activity.actor))
         if let signer, known.refuses(signer) { return .answer(403) }
-        let interpreter = Interpreter(site: site, known: known, isCurrent: isCurrent, now: now)
+        let relay = known.relay(at: hosts[0], signer: signer?.id ?? (isForwarded ? nil : activity.actor))
+        let interpreter = Interpreter(site: site, known: known, isCurrent: isCurrent, now: now, relay: relay)
         let person = isForwarded ? known.person(id: activity.actor) : signer
         if case .nothing = interpreter.effect(of: activity, by: person, isForwarded: isForwarded) {
             // Another server of the cluster may have stored the actor who accepts or rejects the follow a moment ago.
@@ -99,8 +100,8 @@ package struct InboxRequest: Sendable {
         }
         guard let signer else {
             // An unknown actor who forwards the activities of others could make this server fetch anything.
-            if isForwarded { return .answer(202) }
-            return search(ActorResolver(id: activity.actor, keyID: signature.keyID, now: now), known) { .signer($0) }
+            guard let id = isForwarded ? relay?.actor : activity.actor else { return .answer(202) }
+            return search(ActorResolver(id: id, keyID: signature.keyID, now: now), known) { .signer($0) }
         }
         if signature.isValid(for: request, by: signer.key, host: site.host) { return verified(signer, known) }
         // The person may have a new key.
@@ -124,6 +125,11 @@ package struct InboxRequest: Sendable {
             case .apply(let kind) = effect
         else { return .answer(403) }
         return apply(kind, by: actor)
+    }
+
+    /// Whether the pending fetch checks a deletion or an edit. A copy from some seconds ago would deny it.
+    package var needsFreshCopy: Bool {
+        if case .object = stage { ["Delete", "Update"].contains(activity?.type) } else { false }
     }
 
     /// Whether the signature is verified, and the pending fetch is for a post or its author on another instance than
@@ -209,7 +215,9 @@ package struct InboxRequest: Sendable {
     private mutating func verified(_ signer: RemotePerson, _ known: some KnownState) -> Step {
         guard let activity, !known.refuses(signer) else { return finish(.answer(403)) }
         self.signer = signer
-        let interpreter = Interpreter(site: site, known: known, isCurrent: isCurrent, now: now)
+        let interpreter = Interpreter(
+            site: site, known: known, isCurrent: isCurrent, now: now,
+            relay: known.relay(at: signer.host, signer: signer.id))
         let person = isForwarded ? known.person(id: activity.actor) : signer
         switch interpreter.effect(of: activity, by: person, isForwarded: isForwarded) {
         case .nothing: return finish(.answer(202))
@@ -281,7 +289,7 @@ package struct InboxRequest: Sendable {
         switch result {
         case .silence: return finish(.answer(503))
         // Mastodon responds so for a deleted post, but also for one that this site may not fetch.
-        case .notFound where activity.type == "Delete" && known.post(uri: id)?.isForAll == true:
+        case .notFound where activity.type == "Delete" && known.post(uri: id)?.isForAll != false:
             return deleted(id, known)
         case .missing, .notFound, .page: return finish(.answer(202))
         case .gone: return deleted(id, known)
@@ -303,8 +311,8 @@ package struct InboxRequest: Sendable {
 
     /// Deletes a post that is gone at its own instance.
     private mutating func deleted(_ id: String, _ known: some KnownState) -> Step {
-        guard let activity, let post = known.post(uri: id), let person = known.person(id: activity.actor),
-            person.name == post.author
+        guard let activity, let person = known.person(id: activity.actor),
+            person.name == known.post(uri: id)?.author || known.hasApproval(id, by: person.name)
         else { return finish(.answer(202)) }
         return apply(.delete(uri: id), by: person)
     }
@@ -329,8 +337,7 @@ package struct InboxRequest: Sendable {
             // This may be a retry, long after the signer was read.
             guard let stored = known.person(id: signer.id), !known.refuses(stored) else { return finish(.answer(202)) }
             let signer = stored.fetched > signer.fetched ? stored : signer
-            let isEmpty = note.message.isEmpty && note.attachments.isEmpty
-            return isEmpty ? finish(.answer(202)) : apply(.boostNote(FetchedNote(note, by: author)), by: signer)
+            return note.isEmpty ? finish(.answer(202)) : apply(.boostNote(FetchedNote(note, by: author)), by: signer)
         }
         let interpreter = Interpreter(site: site, known: known, isCurrent: isCurrent, now: now)
         guard let kind = interpreter.kind(of: note, in: activity, by: author) else { return finish(.answer(202)) }
@@ -369,7 +376,8 @@ extension VerifiedActivity.Kind {
     fileprivate var isShown: Bool {
         switch self {
         case .follow, .post, .like, .boost, .boostNote: true
-        case .edit, .delete, .block, .changeProfile, .deleteAccount, .undo, .undoByID, .accept, .reject, .move, .report:
+        case .edit, .delete, .block, .changeProfile, .deleteAccount, .undo, .undoByID, .accept, .reject, .move, .report,
+            .vote, .request, .response, .pin, .relay:
             false
         }
     }

@@ -49,7 +49,10 @@ struct IncomingActivity: Sendable {
 
     /// The ids of all objects. Only reports have several.
     var objects: [String] { document["object"]?.ids ?? [] }
-    /// The id of the new account in a `Move`.
+    /// The quote or reply for which a request asks, and the id of the approval in an `Accept`.
+    var instrument: JSON? { document["instrument"]?.values.first }
+    var result: String? { document["result"]?.values.first?.address }
+    /// The id of the new account in a `Move`, or of the collection in an `Add`.
     var target: String? { document["target"]?.values.first?.id }
     /// The words of a report.
     var content: String { document["content"]?.string ?? "" }

@@ -30,15 +30,26 @@ package protocol KnownState: Sendable {
     func aliases(of name: String) -> [String]
     /// Whether an admin ignores reports from this host.
     func refusesReports(from host: String) -> Bool
+    /// Whether a stored quote rests on the approval with this id.
+    func hasApproval(_ id: String, by name: String) -> Bool
+    /// This site's subscription to the relay on a host.
+    func relay(at host: String) -> Relay?
 }
 
 extension KnownState {
     package func follow(of other: String, by name: String) -> UInt64? { nil }
     package func refusesReports(from host: String) -> Bool { false }
     package func isTaken(_ name: String) -> Bool { false }
+    package func relay(at host: String) -> Relay? { nil }
+    package func hasApproval(_ id: String, by name: String) -> Bool { false }
+
+    /// The same, unless the signer is known to be another actor of that host.
+    func relay(at host: String, signer: String?) -> Relay? {
+        relay(at: host).flatMap { signer == nil || $0.actor == nil || $0.actor == signer ? $0 : nil }
+    }
 
     /// Whether a document may be fetched. Posts and people of this site must never come back as those of another one.
-    func allows(_ url: String) -> Bool {
+    package func allows(_ url: String) -> Bool {
         let host = RemotePerson.host(of: url)
         return RemoteURL.isValid(url) && ownAddress?.owns(host) != true && !isBlocked(host: host)
     }
@@ -78,6 +89,14 @@ package struct VerifiedActivity: Sendable {
         /// - Parameter uri: the post's id.
         case delete(uri: String)
         case like(KnownPost)
+        /// Chooses the option with this text in a local poll.
+        case vote(String, in: KnownPost)
+        /// Asks for the approval of a quote or reply. The request has its id, and perhaps the note itself.
+        case request(Interaction, about: KnownPost, instrument: String, Note?)
+        /// Approves of a local quote or reply, or rejects it if there is no approval.
+        case response(Interaction, to: KnownPost, approval: String?)
+        case pin(uri: String, isSet: Bool)
+        case relay(RelayEvent)
         case boost(KnownPost)
         /// Boosts a remote post that this instance did not know. The post was fetched from its origin.
         case boostNote(FetchedNote)

@@ -1,7 +1,7 @@
 import TupleJSON
 
 /// Finds one public note at its own instance, and its author.
-struct NoteSearch: DocumentSearch {
+package struct NoteSearch: DocumentSearch {
     private enum Stage {
         case document(String)
         case author(ActorResolver, Note)
@@ -20,11 +20,11 @@ struct NoteSearch: DocumentSearch {
     /// The note as its instance served it. It also names the collection of replies.
     private(set) var document: JSON?
 
-    init(_ url: String, now: UInt64, authors: [String: RemotePerson] = [:]) {
+    package init(_ url: String, now: UInt64, authors: [String: RemotePerson] = [:]) {
         (self.url, self.now, self.authors) = (url, now, authors)
     }
 
-    mutating func begin(_ known: some KnownState) -> SearchStep<FetchedNote> { ask(url, known) }
+    package mutating func begin(_ known: some KnownState) -> SearchStep<FetchedNote> { ask(url, known) }
 
     private mutating func ask(_ url: String, _ known: some KnownState) -> SearchStep<FetchedNote> {
         guard documents < Self.maximumDocuments, known.allows(url) else { return finish(.nothing) }
@@ -38,7 +38,7 @@ struct NoteSearch: DocumentSearch {
         return step
     }
 
-    mutating func resume(_ result: FetchResult, _ known: some KnownState) -> SearchStep<FetchedNote> {
+    package mutating func resume(_ result: FetchResult, _ known: some KnownState) -> SearchStep<FetchedNote> {
         switch stage {
         case .done: return .nothing
         case .author(var search, let note): return go(on: search.resume(result), search, note, known)
@@ -63,7 +63,7 @@ struct NoteSearch: DocumentSearch {
             return id == url ? finish(.nothing) : ask(id, known)
         }
         guard let note = Note(in: .object([JSON.Member("object", document)])), note.isForAll,
-            RemoteURL.areOfOneHost(note.author, id), !note.message.isEmpty || !note.attachments.isEmpty
+            RemoteURL.areOfOneHost(note.author, id), !note.isEmpty
         else { return finish(.nothing) }
         self.document = document
         if let author = authors[note.author] ?? known.person(id: note.author) {

@@ -12,6 +12,8 @@ package struct ThreadResolver: DocumentSearch {
         case below(String)
         /// The latest public posts of a person.
         case by(RemotePerson)
+        /// The posts that a person has pinned, even if they are known here.
+        case pinned(RemotePerson)
     }
 
     /// The notes, oldest first. If a fetch fails midway, these are the notes that were found until then.
@@ -61,6 +63,9 @@ package struct ThreadResolver: DocumentSearch {
         case .by(let person):
             waiting = person.outbox.map { [.list($0)] } ?? []
             authors[person.id] = person
+        case .pinned(let person):
+            waiting = person.featured.map { [.list($0)] } ?? []
+            authors[person.id] = person
         }
     }
 
@@ -89,7 +94,9 @@ package struct ThreadResolver: DocumentSearch {
                 lists += 1
                 if let step = fetch(Fetch(.document, url), .list(url), known) { return step }
             case .note(let note, let page):
-                guard let id = note.id, asked.insert(id).inserted, known.post(uri: id) == nil else { continue }
+                guard let id = note.id, asked.insert(id).inserted, isForPins || known.post(uri: id) == nil else {
+                    continue
+                }
                 var search = NoteSearch(id, now: now, authors: authors)
                 var step = search.begin(known)
                 // The page is from the note's own instance, which need not be asked again.
@@ -100,9 +107,13 @@ package struct ThreadResolver: DocumentSearch {
             }
         }
         stage = .done
+        // A part of the list would unpin the other posts.
+        if isForPins, !silent.isEmpty { return .silence }
         if hasAnswer || !notes.isEmpty { return .found(inOrder) }
         return silent.isEmpty ? .nothing : .silence
     }
+
+    private var isForPins: Bool { if case .pinned = place { true } else { false } }
 
     private var maximumLists: Int {
         if case .by = place { Self.maximumPages } else { FederationLimits.fetchesPerThread }
@@ -110,7 +121,7 @@ package struct ThreadResolver: DocumentSearch {
 
     private var isComplete: Bool {
         let limit = if case .by = place { FederationLimits.postsPerProfile } else { FederationLimits.postsPerThread }
-        return notes.count >= limit
+        return notes.count >= (isForPins ? FederationLimits.pins : limit)
     }
 
     /// - Returns: nil if this must not be fetched. Then the search goes on with the next item.
@@ -145,7 +156,7 @@ package struct ThreadResolver: DocumentSearch {
         case .above: break
         // Nobody can put other notes into the thread.
         case .below: guard let answered, found.contains(answered) else { return }
-        case .by(let person): guard note.author.id == person.id else { return }
+        case .by(let person), .pinned(let person): guard note.author.id == person.id else { return }
         }
         // Several addresses may lead to one note.
         guard found.insert(id).inserted else { return }

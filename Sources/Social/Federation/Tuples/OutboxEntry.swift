@@ -29,13 +29,31 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
         /// A local user reported remote actors or posts. The object is the report. Its `person` stays secret: the
         /// instance actor sends it.
         case report
+        /// The totals of the post's poll or its approvals have changed, but it was not edited. The object is the post.
+        case refresh
+        /// The object is the post.
+        case pin, unpin
+        /// `post` has the poll, and the subject is one chosen option.
+        case vote
+        /// The object is the quote, and `post` the quoted post.
+        case requestQuote = "request quote"
+        // The object is the local post, and the subject is the id of the quote or reply.
+        case acceptQuote = "accept quote"
+        case rejectQuote = "reject quote"
+        case revokeQuote = "revoke quote"
+        case acceptReply = "accept reply"
+        case rejectReply = "reject reply"
 
         /// Whether only servers, and not users, may write such entries. Servers check them first, because a deletion
         /// cannot be undone on other instances.
         package var isForServers: Bool {
             switch self {
-            case .deleting, .delete, .accept, .reject, .profile, .deleteAccount, .move, .report: true
-            case .post, .edit, .boost, .like, .follow, .block, .undoBoost, .undoLike, .undoFollow, .undoBlock: false
+            case .deleting, .delete, .accept, .reject, .profile, .deleteAccount, .move, .report, .refresh, .acceptQuote,
+                .rejectQuote, .revokeQuote, .acceptReply, .rejectReply:
+                true
+            case .post, .edit, .boost, .like, .follow, .block, .undoBoost, .undoLike, .undoFollow, .undoBlock, .pin,
+                .unpin, .vote, .requestQuote:
+                false
             }
         }
     }
@@ -60,6 +78,8 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
     package var isForFollowers = false
     /// The id of the activity that is accepted or rejected; nil if unknown.
     package var uri: String?
+    /// See `Action`.
+    package var subject: String?
 
     /// - Parameters:
     ///   - id: the id of the tuple; 0 for an entry that is not written yet.
@@ -86,6 +106,7 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
         self.post = post
         to = entries["to"]?.elements.compactMap(\.text) ?? []
         isForFollowers = entries["followers"] == .bool(true)
+        subject = entries["subject"]?.text
         (uri, seal) = (entries["uri"]?.text, entries["seal"]?.id)
     }
 
@@ -98,7 +119,7 @@ package struct OutboxEntry: Hashable, Sendable, Identifiable {
             .map([
                 "by": isByServer ? .string(person) : nil, "to": to.isEmpty ? nil : .list(to.map { .string($0) }),
                 "followers": isForFollowers ? .bool(true) : nil, "uri": uri.map { .string($0) },
-                "seal": seal.map { .id($0) },
+                "seal": seal.map { .id($0) }, "subject": subject.map { .string($0) },
             ]),
         ]
     }

@@ -1,3 +1,4 @@
+import RichText
 import TupleSpace
 
 /// A remote actor: `(actor id, full name, map)` in `FederationSpaces.people`.
@@ -6,8 +7,23 @@ package struct RemotePerson: Hashable, Sendable {
     package struct Property: Hashable, Sendable {
         package var name: String
         package var value: String
+        package var spans: [FormattedText.Span] = []
 
         package init(name: String, value: String) { (self.name, self.value) = (name, value) }
+    }
+
+    /// The results of further fetches, which are made when a local user looks at the profile.
+    package struct Survey: Hashable, Sendable {
+        /// The sizes of the collections of followers, followed accounts and posts; 0 if unknown.
+        package var totals: [Int]
+        /// The links in the properties whose pages link back to the profile.
+        package var verified: [String]
+        /// Milliseconds since 1970.
+        package var time: UInt64
+
+        package init(totals: [Int], verified: [String], time: UInt64) {
+            (self.totals, self.verified, self.time) = (totals, verified, time)
+        }
     }
 
     /// The URL of the person's document.
@@ -34,6 +50,14 @@ package struct RemotePerson: Hashable, Sendable {
     package var displayName = ""
     /// The description as plain text.
     package var note = ""
+    /// Nil if an earlier release stored the actor. Then the properties have none, either.
+    package var noteSpans: [FormattedText.Span]?
+    package var emoji: [CustomEmoji] = []
+    package var survey: Survey?
+    /// The addresses of the actor's collections. `featured` has the pinned posts.
+    package var followers: String?
+    package var following: String?
+    package var featured: String?
     package var properties: [Property] = []
     /// The address of the avatar, or nil if there is none. Users see it through our servers: see `ProxiedPicture`.
     package var avatar: String?
@@ -90,6 +114,18 @@ package struct RemotePerson: Hashable, Sendable {
             let pair = row.elements.compactMap(\.text)
             return pair.count == 2 ? Property(name: pair[0], value: pair[1]) : nil
         }
+        let spans = entries["spans"]?.elements.map(\.spans) ?? []
+        noteSpans = spans.first
+        for (place, spans) in zip(properties.indices, spans.dropFirst()) { properties[place].spans = spans }
+        emoji = entries["emoji"]?.pairs.map { CustomEmoji($0, url: $1) } ?? []
+        (followers, following, featured) = (
+            entries["followers"]?.text, entries["following"]?.text, entries["featured"]?.text
+        )
+        survey = entries["surveyed"]?.id.map { time in
+            Survey(
+                totals: entries["totals"]?.elements.map { Int($0.id ?? 0) } ?? [],
+                verified: entries["verified"]?.elements.compactMap(\.text) ?? [], time: time)
+        }
         (avatar, header) = (entries["avatar"]?.text, entries["header"]?.text)
         (isBot, isIndexable) = (entries["bot"] == .bool(true), entries["indexable"] == .bool(true))
         (isGroup, created) = (entries["group"] == .bool(true), entries["created"]?.id)
@@ -118,6 +154,12 @@ package struct RemotePerson: Hashable, Sendable {
                 "fetched": .id(fetched), "handle": newHandle.map { .string($0) },
                 "renamed": renamed == 0 ? nil : .id(renamed), "suspended": isSuspended ? .bool(true) : nil,
                 "blocked": blockedSince.map { .id($0) },
+                "spans": noteSpans.map { .list(([$0] + properties.map(\.spans)).map(Value.spans)) },
+                "emoji": .pairs(emoji.map { ($0.code, $0.url) }), "followers": followers.map(Value.string),
+                "following": following.map(Value.string), "featured": featured.map(Value.string),
+                "surveyed": survey.map { .id($0.time) },
+                "totals": survey.map { .list($0.totals.map { .int(Int64($0)) }) },
+                "verified": survey.map { .list($0.verified.map(Value.string)) },
             ]),
         ]
     }

@@ -1,3 +1,4 @@
+import Federation
 import TupleSpace
 
 /// The numbers that a profile shows to everybody.
@@ -21,5 +22,17 @@ extension BlogIndex.State {
 }
 
 extension AccountService {
-    package func counts(of name: AccountName) -> AccountCounts { index.read { $0.counts(of: name) } }
+    package func counts(of name: AccountName) -> AccountCounts {
+        index.read { state in
+            var counts = state.counts(of: name)
+            // A remote account's own instance knows more.
+            if let totals = state.federation.people[name]?.account.remote?.survey?.totals, totals.count == 3 {
+                (counts.followers, counts.following) = (
+                    max(counts.followers, totals[0]), max(counts.following, totals[1])
+                )
+                counts.posts = max(counts.posts, totals[2])
+            }
+            return counts
+        }
+    }
 }

@@ -15,7 +15,7 @@ extension AccountService {
 
     package func pin(_ id: TupleID, _ isSet: Bool, as user: SignedInUser) async throws {
         let pin = PersonalRecord(.pin, by: user.name, [.id(id.rawValue)])
-        guard isSet else { return try await database.set(pin, false, as: user) }
+        guard isSet else { return try await database.set(pin, false, as: user, federating: .pin(id, false)) }
         let status = try await timelines.status(id, for: user.name)
         guard case .post(let post) = status.content else {
             throw BlogError(.invalid, "Validation failed: A boost cannot be pinned")
@@ -47,7 +47,7 @@ extension AccountService {
                 let pin = PersonalRecord(.pin, by: user.name, [.id(post)])
                 return [.takeIfAny(space: pin.kind.space, .init(pin.template))]
             })
-        try await database.set(pin, true, as: user)
+        try await database.set(pin, true, as: user, federating: .pin(id, true))
     }
 
     /// Pinned posts that the reader may see, the last pinned first.

@@ -22,18 +22,20 @@ extension BlogDatabase {
     }
 
     /// Adds or deletes a record. Adding it twice leaves one.
-    func set(_ record: PersonalRecord, _ isSet: Bool, as user: SignedInUser) async throws {
+    func set(_ record: PersonalRecord, _ isSet: Bool, as user: SignedInUser, federating action: LocalAction = .nothing)
+        async throws
+    {
         guard isSet else {
             try await commit(
                 BlogTransaction(
-                    as: user, [.takeIfAny(space: record.kind.space, .init(record.template))], federating: .nothing))
+                    as: user, [.takeIfAny(space: record.kind.space, .init(record.template))], federating: action))
             return
         }
         do {
             try await commit(
                 BlogTransaction(
                     as: user, [.absent(space: record.kind.space, .init(record.template)), record.written],
-                    federating: .nothing))
+                    federating: action))
         } catch let failure as Failure where failure.code == .statementFailed {
             // The record exists already.
         }

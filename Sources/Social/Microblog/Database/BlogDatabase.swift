@@ -13,11 +13,16 @@ package final class BlogDatabase: Sendable {
     /// See `Microblog.Settings.sendsRequests`.
     package let sendsRequests: Bool
     let log: FailureLog
+    let featureLevel: @Sendable () -> UInt32
     let limitedIsOpen = Latch()
     /// See `isUpgraded()`.
     let knowsUpgrade = Latch()
 
-    init(store: any SharedTupleStore, index: BlogIndex, sendsRequests: Bool, log: FailureLog) {
+    init(
+        store: any SharedTupleStore, index: BlogIndex, sendsRequests: Bool, log: FailureLog,
+        featureLevel: @escaping @Sendable () -> UInt32 = { FeatureLevels.highest }
+    ) {
+        self.featureLevel = featureLevel
         (self.store, self.index) = (store, index)
         self.sendsRequests = sendsRequests
         self.log = log

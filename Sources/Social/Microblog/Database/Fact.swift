@@ -49,7 +49,7 @@ package enum Fact: Equatable, Sendable {
             self = .details(by: name, post: post, PostDetails(entries))
         case ("edit", 5, let post?, _):
             guard let message = fourth.text, let entries = fields[4].entries else { return nil }
-            self = .edit(by: name, post: post, message: message, PostDetails(entries))
+            self = .edit(by: name, post: post, message: message, PostDetails(entries, isRemote: name.isRemote))
         case ("quote", 4, let post?, _):
             guard let quoted = fourth.id else { return nil }
             self = .quote(by: name, post: post, of: quoted)

@@ -7,7 +7,10 @@ indirect enum LocalAction: Equatable, Sendable {
     /// The transaction changes public data, but other instances need not learn of it.
     case nothing
     /// A new post, and the step that writes it.
-    case post(Post, Step)
+    case post(Post, Step, quoting: TupleID? = nil)
+    /// A vote for the options with these texts.
+    case vote(in: TupleID, [String])
+    case pin(TupleID, Bool)
     /// `newVersion` is set if the transaction writes a limited post, whose audience may have changed.
     case edit(TupleID, newVersion: Post?)
     /// Moderators delete posts of others, too, so this names the author.

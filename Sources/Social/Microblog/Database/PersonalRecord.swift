@@ -22,6 +22,8 @@ package struct PersonalRecord: Hashable, Sendable {
         case successor
         /// `(post, true)`: the owner is remote, and boosted the post for their followers only.
         case closedBoost = "closed-boost"
+        /// `(post, ["Quote" or "Reply", owner's post], id)`: the owner is remote, and has approved of this post. The id is empty if the owner refused.
+        case approval
         // Records that only their owner sees, in `BlogSpaces.own`.
         /// `(post)`: no notifications from the thread that began with this post.
         case mutedThread = "muted-thread"
@@ -73,7 +75,8 @@ package struct PersonalRecord: Hashable, Sendable {
 
         var space: String {
             switch self {
-            case .pin, .vote, .featuredTopic, .endorsement, .collection, .collected, .alias, .successor, .closedBoost:
+            case .pin, .vote, .featuredTopic, .endorsement, .collection, .collected, .alias, .successor, .closedBoost,
+                .approval:
                 BlogSpaces.relations
             default: BlogSpaces.own
             }

@@ -1,3 +1,4 @@
+import RichText
 import Federation
 import TupleSpace
 
@@ -7,6 +8,7 @@ struct RemoteData: Equatable, Sendable {
     /// The paths at which our servers show the pictures; nil if there are none.
     var avatar: String?
     var header: String?
+    var emoji: [CustomEmoji] = []
 }
 
 extension Account {
@@ -23,10 +25,28 @@ extension Account {
     package var remoteAvatar: String? { remoteData?.avatar }
     package var remoteHeader: String? { remoteData?.header }
 
+    /// The custom emoji of a remote user's profile, with paths on this site.
+    package var remoteEmoji: [CustomEmoji] { remoteData?.emoji ?? [] }
+
+    /// The description in the profile.
+    package var bio: FormattedText { FormattedText(shownProfile.note, storedSpans: remote?.noteSpans) }
+
+    /// The fields of the profile. `verified` tells when the linked page was seen to link back, in milliseconds since 1970.
+    package var formattedFields: [(name: String, value: FormattedText, verified: UInt64?)] {
+        shownProfile.fields.enumerated().map { place, field in
+            guard let remote, remote.noteSpans != nil else {
+                return (field.name, FormattedText(plain: field.value), nil)
+            }
+            let row = remote.properties[place]
+            let isVerified = row.verifiableLink != nil && remote.survey?.verified.contains(row.value) == true
+            return (row.name, FormattedText(row.value, spans: row.spans), isVerified ? remote.survey?.time : nil)
+        }
+    }
+
     /// Hides a remote user's avatar and header, because a rule refuses them.
     mutating func hideRemotePictures() {
         guard var remoteData else { return }
-        (remoteData.avatar, remoteData.header) = (nil, nil)
+        (remoteData.avatar, remoteData.header, remoteData.emoji) = (nil, nil, [])
         self.remoteData = remoteData
     }
 
@@ -45,8 +65,12 @@ extension Account {
     init(_ person: RemotePerson, here: SiteAddress?, _ secret: [UInt8]?) {
         self = .stranger(AccountName(person.name))
         let host = name.host ?? ""
-        func text(_ text: String) -> String { RemoteText.withNames(text, here: here, from: host) }
-        profile.displayName = String(RemoteText.withoutEmojiCodes(person.displayName).prefix(Self.longestName))
+        func text(_ text: String) -> String {
+            person.noteSpans == nil ? RemoteText.withNames(text, here: here, from: host) : text
+        }
+        profile.displayName =
+            person.emoji.isEmpty
+            ? String(RemoteText.withoutEmojiCodes(person.displayName).prefix(Self.longestName)) : person.displayName
         profile.note = text(person.note)
         profile.fields = person.properties.map { .init(name: $0.name, value: text($0.value)) }
         profile.isBot = person.isBot
@@ -55,25 +79,18 @@ extension Account {
             guard let url, let secret, url.hasPrefix("https://") else { return nil }
             return ProxiedPicture(url, of: subject).path(secret: secret)
         }
-        remoteData = RemoteData(person: person, avatar: path(person.avatar), header: path(person.header))
+        remoteData = RemoteData(
+            person: person, avatar: path(person.avatar), header: path(person.header),
+            emoji: person.emoji.compactMap { emoji in path(emoji.url).map { CustomEmoji(emoji.code, url: $0) } })
     }
 
     /// The number of characters of a display name that are shown. Other instances allow longer ones than we do.
     private static let longestName = 60
 }
 
-extension AttachedPicture {
-    /// A picture of a remote post. Our servers proxy it, so that its instance does not learn who sees it.
-    /// - Parameter secret: the cluster's secret.
-    func proxied(in post: TupleID, of owner: AccountName, _ secret: [UInt8]?) -> ShownPicture? {
-        guard let url, let secret, owner.isRemote else { return nil }
-        return ShownPicture(image: self, address: ProxiedPicture(url, of: post.rawValue).path(secret: secret))
-    }
-}
-
 /// Texts by remote users.
 enum RemoteText {
-    /// Rewrites mentions to their local form: `@ada@blog.example` is our `@ada`, and a bare `@carl` is a user of the
+    /// Rewrites the mentions in profiles that earlier releases stored to their local form: `@ada@blog.example` is our `@ada`, and a bare `@carl` is a user of the
     /// author's instance.
     /// - Parameters:
     ///   - here: this site.
@@ -94,37 +111,10 @@ enum RemoteText {
         return plain + text[place...]
     }
 
-    /// The text without control characters, and no longer than this. A text that is cut ends with `end`.
-    static func cut(_ text: String, toBytes limit: Int, _ end: String = "…") -> String {
-        let plain = readable(PostRules.plain(message: text))
-        guard plain.utf8.count > limit else { return plain }
-        var room = limit - end.utf8.count
-        let kept = plain.prefix { character in
-            room -= character.utf8.count
-            return room >= 0
-        }
-        return kept + end
+    /// The text without control characters, and no longer than this. A text that is cut ends with `…`.
+    static func cut(_ text: String, toBytes limit: Int) -> String {
+        FormattedText(ReadableText.filter(PostRules.plain(message: text))).shortened(toBytes: limit).text
     }
-
-    /// The text without control characters, and with few combining marks on each letter. Hundreds of them would cover
-    /// the lines above and below.
-    private static func readable(_ text: String) -> String {
-        var (plain, signs) = (String.UnicodeScalarView(), 0)
-        for scalar in text.unicodeScalars {
-            if PostRules.isControl(scalar), scalar != "\n", scalar != "\t" { continue }
-            switch scalar.properties.generalCategory {
-            case .nonspacingMark, .enclosingMark: signs += 1
-            // An invisible character does not end the stack.
-            case .format: break
-            default: signs = 0
-            }
-            if signs <= mostSigns { plain.append(scalar) }
-        }
-        return String(plain)
-    }
-
-    /// The highest stack of combining marks on one letter. Words of all languages need fewer.
-    private static let mostSigns = 8
 
     /// The name without codes such as `:cat:`, for which its own instance has pictures. A name that has nothing else
     /// keeps them.

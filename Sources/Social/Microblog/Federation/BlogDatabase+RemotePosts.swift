@@ -11,6 +11,7 @@ extension BlogDatabase {
         return [
             (BlogSpaces.relations, Template([.any, .any, id, .any])),
             (BlogSpaces.relations, Template([.any, .any, id, .any, .any])),
+            (BlogSpaces.relations, Template([.literal(.string(PersonalRecord.Kind.pin.rawValue)), .any, id])),
             (BlogSpaces.own, Template([.literal(.string("bookmark")), .any, id])),
         ]
     }

@@ -46,6 +46,12 @@ struct FederationIndex: Sendable {
     private var wanted: Set<AccountName> = []
     private(set) var rules = HostRules()
     private(set) var posts = RemotePostTable()
+    var timeline = RemoteTimeline()
+    var approvals: [Approval.Key: String] = [:]
+    /// The authors of these approvals, by id.
+    var approvers: [String: AccountName] = [:]
+    /// By host.
+    private(set) var relays: [String: Relay] = [:]
     /// The handles of remote users that local posts mention.
     private(set) var mentions: [UInt64: [AccountName]] = [:]
     /// By post, the remote actors who boosted it for their followers only.
@@ -142,6 +148,7 @@ struct FederationIndex: Sendable {
             }
             return true
         }
+        if let relay = Relay(fields) { relays[relay.host] = isPresent ? relay : nil }
         guard let sealed = Self.sealedKey(fields) else { return false }
         if isPresent { key = (id, sealed) } else if key?.id == id { key = nil }
         return true
@@ -271,6 +278,7 @@ struct FederationIndex: Sendable {
 
     mutating func remove(post: UInt64) {
         mentions[post] = nil
+        if posts[post] != nil { timeline.remove(post) }
         posts.remove(post)
     }
 

@@ -1,3 +1,4 @@
+import TupleJSON
 import Federation
 import Localization
 import Synchronization
@@ -13,6 +14,9 @@ package protocol RemoteFinder: AnyObject, Sendable {
     /// Fetches the missing ancestors and replies of a post. Returns soon; posts that arrive later are shown once they
     /// are stored.
     func completeThread(around post: TupleID) async
+    /// Sends an activity of the instance actor, once.
+    /// - Returns: whether the inbox took it.
+    func send(_ activity: JSON, to inbox: String) async -> Bool
 }
 
 package enum RemoteFinding: Equatable, Sendable {

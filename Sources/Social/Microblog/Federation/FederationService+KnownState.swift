@@ -6,6 +6,10 @@ extension FederationService: KnownState {
     package var ownAddress: SiteAddress? { index.read { $0.federation.site } }
     package func person(id: String) -> RemotePerson? { index.read { $0.federation.person(id: id) } }
     package func person(keyID: String) -> RemotePerson? { index.read { $0.federation.person(keyID: keyID) } }
+    package func relay(at host: String) -> Relay? { index.read { $0.federation.relays[host] } }
+    package func hasApproval(_ id: String, by name: String) -> Bool {
+        index.read { $0.federation.approvers[id] }?.text == name
+    }
     package func isTaken(_ name: String) -> Bool { person(AccountName(name)) != nil }
 
     package func isLocalUser(_ name: String) -> Bool { index.read { $0.isActiveLocal(AccountName(name)) } }

@@ -37,10 +37,12 @@ extension FederationService {
     /// known.
     /// - Parameter person: an actor that `identify` returned. The steps fail if another server has given it another key.
     func steps(toRemember person: RemotePerson, in transaction: inout BlogTransaction) async throws {
-        let person = person.bounded
+        var person = person
         let (space, known) = (FederationSpaces.people, RemotePerson.template(id: person.id))
         let found = try await server.read(known, from: space, timeout: .none, consistency: .local).tuple
         let former = found.flatMap { RemotePerson($0.tuple.fields) }
+        // An actor's document does not have the survey.
+        if person.survey?.time ?? 0 < former?.survey?.time ?? 0 { person.survey = former?.survey }
         if former?.isSame(as: person) == true { return }
         if former == nil {
             transaction.add(.absent(space: space, .init(known)))
@@ -115,17 +117,4 @@ extension RemotePerson {
         return former == new && new.fetched < fetched + FederationLimits.profileMilliseconds / 2
     }
 
-    /// The person without texts that are too long to be stored.
-    fileprivate var bounded: RemotePerson {
-        var person = self
-        person.displayName = RemoteText.cut(displayName, toBytes: 300)
-        person.note = RemoteText.cut(note, toBytes: 1_500)
-        person.properties = properties.prefix(Profile.fieldLimit).map {
-            .init(name: RemoteText.cut($0.name, toBytes: 80), value: RemoteText.cut($0.value, toBytes: 200))
-        }
-        func address(_ url: String?) -> String? { url.flatMap { $0.utf8.count <= 500 ? $0 : nil } }
-        (person.avatar, person.header) = (address(avatar), address(header))
-        person.url = address(url) ?? ""
-        return person
-    }
 }

@@ -1,3 +1,4 @@
+import RichText
 import Federation
 import TupleSpace
 
@@ -6,6 +7,9 @@ extension FederationService {
     package func visibility(of picture: ProxiedPicture) async throws -> Visibility? {
         guard index.isComplete else { throw BlogError.reading }
         if let account = index.read({ $0.federation.account(id: picture.subject) }) {
+            if !account.remoteEmoji.isEmpty, account.remote?.emoji.contains(where: { $0.url == picture.url }) == true {
+                return .public
+            }
             let isAvatar = account.remoteAvatar != nil && account.remote?.avatar == picture.url
             return isAvatar || account.remoteHeader != nil && account.remote?.header == picture.url ? .public : nil
         }
@@ -17,7 +21,9 @@ extension FederationService {
             return copies.tuples.isEmpty ? nil : .direct
         }
         guard let post = try await database.remotePost(in: tuple)?.post,
-            post.limited?.details.images.contains(where: { $0.url == picture.url }) == true,
+            let details = post.limited?.details,
+            details.images.contains(where: { [$0.remote?.url, $0.remote?.poster].contains(picture.url) })
+                || details.remote?.tags.emoji.contains(where: { $0.url == picture.url }) == true,
             index.read({ !$0.federation.isSuspended(post.user) && !$0.federation.refusesPictures(of: post.user) })
         else { return nil }
         return post.visibility

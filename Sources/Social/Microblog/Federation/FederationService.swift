@@ -81,6 +81,10 @@ final class FederationMemory: Sendable {
     private let currentFinder = Mutex(WeakFinder())
     /// The remote posts that were within a quota at the last sweep.
     let keptPosts = Mutex((count: 0, bytes: 0))
+    /// See `FederationAdmin.quotaHolders`.
+    let quotaHolders = Mutex<[(name: String, bytes: Int)]>([])
+    /// The posts that this server has yet to send again.
+    let stalePosts = Mutex<Set<UInt64>>([])
     /// The searches of local users.
     let searches = Mutex(RecentRequests())
     /// The profiles and threads that were fetched. There may be too many to remember, and people must still be able to search.

@@ -13,6 +13,15 @@ package struct RemoteOrigin: Hashable, Sendable {
     /// When the post was written, in milliseconds since 1970; nil if the time in the post's id is right.
     var written: UInt64?
 
+    /// Whether only a relay offered the post. Then it expires sooner.
+    var isRelayed = false
+    /// The numbers by the post's own instance. They change without an edit.
+    var likes = 0
+    var boosts = 0
+    /// The number of voters, followed by the votes for each option, and when they arrived, in milliseconds since 1970.
+    var totals: [Int] = []
+    var counted: UInt64?
+
     init(uri: String, url: String? = nil, updated: UInt64? = nil) {
         (self.uri, self.url, self.updated) = (uri, url == uri ? nil : url, updated)
     }
@@ -21,6 +30,12 @@ package struct RemoteOrigin: Hashable, Sendable {
     init?(_ entries: [Value.MapEntry]) {
         guard let uri = entries["uri"]?.text else { return nil }
         self.init(uri: uri, url: entries["url"]?.text, updated: entries["updated"]?.id)
+        (likes, boosts, isRelayed) = (
+            entries["likes"]?.int ?? 0, entries["boosts"]?.int ?? 0, entries["relayed"] == .bool(true)
+        )
+        if case .list(let list)? = entries["totals"] {
+            (totals, counted) = (list.compactMap(\.int), entries["counted"]?.id)
+        }
         (answers, written) = (entries["answers"]?.text, entries["written"]?.id)
     }
 
@@ -28,6 +43,9 @@ package struct RemoteOrigin: Hashable, Sendable {
         Value.map([
             "uri": .string(uri), "url": url.map { .string($0) }, "updated": updated.map { .id($0) },
             "answers": answers.map { .string($0) }, "written": written.map { .id($0) },
+            "relayed": isRelayed ? .bool(true) : nil,
+            "likes": likes == 0 ? nil : .int(Int64(likes)), "boosts": boosts == 0 ? nil : .int(Int64(boosts)),
+            "totals": totals.isEmpty ? nil : .list(totals.map { .int(Int64($0)) }), "counted": counted.map { .id($0) },
         ]).entries ?? []
     }
 

@@ -15,6 +15,7 @@ struct RemotePostTable: Sendable {
         fileprivate var answered: UInt64
         /// The estimated memory of the post, in bytes.
         var memory: UInt32
+        var isRelayed: Bool
     }
 
     private struct Answer: FlatRow {
@@ -81,7 +82,7 @@ struct RemotePostTable: Sendable {
         let page = origin.url.flatMap { RemotePerson.host(of: $0) == RemotePerson.host(of: origin.uri) ? $0 : nil }
         let row = Row(
             uri: Self.hash(origin.uri), page: page.map(Self.hash) ?? 0, answered: origin.answers.map(Self.hash) ?? 0,
-            memory: UInt32(clamping: bytes + Self.overhead))
+            memory: UInt32(clamping: bytes + Self.overhead), isRelayed: origin.isRelayed)
         rows[post] = row
         memory += Int(row.memory)
         posts[row.uri] = post

@@ -3,6 +3,8 @@ import Federation
 /// The remote actors who are hidden, because a rule blocks them or their own instance has suspended them. Each post on
 /// a timeline is checked, so the rules are evaluated when they or the actors change.
 struct SuspensionTable: Sendable {
+    /// The blocked actors whose instances still get deliveries. Their follows must be rejected.
+    private(set) var blockedAlone: Set<AccountName> = []
     private(set) var hidden: Set<AccountName> = []
     /// The actors whose `blockedSince` does not agree with the rules yet: see `settleSuspensions`.
     private(set) var unsettled: Set<AccountName> = []
@@ -24,6 +26,12 @@ struct SuspensionTable: Sendable {
     }
 
     mutating func evaluate(_ person: RemotePerson, _ rules: HostRules) {
+        let key = AccountName(person.name)
+        if rules.blocks(person), !rules.blocks(person.host) {
+            blockedAlone.insert(key)
+        } else {
+            blockedAlone.remove(key)
+        }
         let (name, isBlocked) = (AccountName(person.name), rules.blocks(person))
         if isBlocked || person.isSuspended { hidden.insert(name) } else { hidden.remove(name) }
         if isBlocked == (person.blockedSince == nil) { unsettled.insert(name) } else { unsettled.remove(name) }

@@ -14,6 +14,7 @@ struct ImportPlan {
     var count: Int { rounds.reduce(0) { $0 + $1.count } }
 
     private let hasPictures: Bool
+    private let splitter: MessageSplitter
 
     /// - Parameters:
     ///   - here: the account's posts.
@@ -21,8 +22,9 @@ struct ImportPlan {
     ///   - hasPictures: whether the pictures that have a path are included.
     init(
         _ posts: [AccountExport.Post], here: [(id: TupleID, message: String)], _ clock: ClusterClock = ClusterClock(),
-        hasPictures: Bool = false
+        hasPictures: Bool = false, postLength: Int = Site.postLengths.lowerBound
     ) {
+        splitter = MessageSplitter(characters: postLength)
         self.hasPictures = hasPictures
         var here = KnownMessages(here, clock.corrections)
         // A post with the same text and time is the same post. Files of earlier releases have no ids, and their posts got the day's own time when
@@ -71,7 +73,7 @@ struct ImportPlan {
         }
         // Each part replies to the one before it, as in a thread.
         var previous: AccountExport.Post?
-        return MessageSplitter().split(message).enumerated().map { place, text in
+        return splitter.split(message).enumerated().map { place, text in
             var part = post
             part.message = text
             part.pictures = place == 0 ? pictures : []
@@ -101,7 +103,7 @@ struct ImportPlan {
     /// Whether the post is here without its pictures, because the user imported a single file of the archive before.
     private mutating func isHereWithoutPictures(_ post: AccountExport.Post, _ here: inout KnownMessages) -> Bool {
         guard hasPictures, post.pictures.contains(where: { $0.path != nil }) else { return false }
-        let parts = MessageSplitter().split(Self.message(post.message, describing: post.pictures))
+        let parts = splitter.split(Self.message(post.message, describing: post.pictures))
         var before = here
         for (place, text) in parts.enumerated() {
             guard let id = before.take(text, at: post.time.map { $0 + UInt64(place) }) else { return false }

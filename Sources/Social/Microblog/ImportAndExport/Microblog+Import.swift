@@ -38,7 +38,8 @@ extension Microblog {
         let here =
             known.posts.compactMap { post in UInt64(post.id).map { (id: TupleID($0), message: post.message) } }
             + formerMessages(of: user.name)
-        var plan = ImportPlan(export.posts, here: here, clock, hasPictures: archive != nil)
+        var plan = ImportPlan(
+            export.posts, here: here, clock, hasPictures: archive != nil, postLength: site.current.postLength)
         var result = AccountImport(knownPosts: plan.knownPosts, leftOut: plan.leftOut)
         let ids = Set(here.map(\.id))
         await federation.find(people: export.following + export.muted + export.blocked)

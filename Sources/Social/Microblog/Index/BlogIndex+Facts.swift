@@ -134,6 +134,10 @@ extension BlogIndex.State {
             if record.kind == .closedBoost, record.by.isRemote, let post = record.values[0].id {
                 federation.closedBoosts.set(record.by, in: post, isPresent: isPresent)
             }
+            if let approval = Approval(record) {
+                federation.approvals[approval.key] = isPresent ? approval.id : nil
+                federation.approvers[approval.id] = isPresent ? approval.key.author : nil
+            }
             if let vote = Vote(record, id: id) { polls.change(vote, isPresent: isPresent) }
             if let later = ScheduledPost(record, id: TupleID(id)) { schedule(later, isPresent: isPresent) }
             arrange(record, id, isPresent: isPresent)

@@ -89,10 +89,8 @@ extension BlogIndex.State {
     private func lastEdit(in edits: IDList, before name: AccountName) -> UInt64? {
         var found: UInt64?
         edits.forEach(newestFirst: true) { id in
-            guard case .edit(_, _, let message, _)? = facts[id] else { return true }
-            let isNamed = MessagePart.parts(of: message).contains { part in
-                if case .mention(let other) = part { AccountName(other).key == name.key } else { false }
-            }
+            guard case .edit(_, _, let message, let details)? = facts[id] else { return true }
+            let isNamed = references(in: message, details.remote).users.contains(name.key)
             if !isNamed { found = id }
             return isNamed
         }

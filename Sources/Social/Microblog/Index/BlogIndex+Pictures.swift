@@ -18,7 +18,7 @@ extension BlogIndex.State {
     /// Whether a reader may see an image without a signature: it is on the owner's profile, or in a post by the owner that the reader may see.
     /// - Parameter reader: nil for a visitor who is not signed in.
     func isShown(picture image: UInt64, of owner: AccountName, to reader: AccountName?) -> Bool {
-        if isOnProfile(picture: image, of: owner) { return true }
+        if owner == PictureService.emojiOwner || isOnProfile(picture: image, of: owner) { return true }
         guard let posts = picturedPosts[owner]?[image] else { return false }
         let canRead = canRead(reader)
         return posts.contains { author(ofPost: $0) == owner && canRead($0) }

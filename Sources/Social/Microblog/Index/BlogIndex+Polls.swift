@@ -53,6 +53,19 @@ extension BlogIndex.State {
         return results
     }
 
+    /// Adds the totals of a remote poll. They include the local votes from before they arrived, unless these were still on their way.
+    func addTotals(of origin: RemoteOrigin, in post: UInt64, to results: inout PollResults) {
+        guard origin.totals.count == results.votes.count + 1, let counted = origin.counted else { return }
+        var totals = origin.totals
+        let isCounted = isCounted(in: results.poll, of: post)
+        for vote in (polls.votes[post] ?? [:]).values where clock.time(of: vote.id) > counted && isCounted(vote) {
+            for place in [0] + vote.choices.map({ $0 + 1 }) { totals[place] += 1 }
+        }
+        (results.voters, results.votes) = (
+            max(results.voters, totals[0]), zip(results.votes, totals.dropFirst()).map { max($0, $1) }
+        )
+    }
+
     /// The user's posts with polls in which others voted.
     func polls(by name: AccountName) -> [TupleID] {
         polls.votes.keys.filter { author(ofPost: $0) == name }.map(TupleID.init)

@@ -57,6 +57,13 @@ extension BlogIndex.State {
         marks.all(.boost, on: id).map { (people[Int($0.person)].name, $0.id) }
     }
 
+    /// The likes or boosts of a post, without those of suspended accounts. Among many, it would take too long to find these.
+    func shownCount(_ kind: MarkTable.Kind, on post: UInt64) -> Int {
+        let count = marks.count(kind, on: post)
+        guard hasSuspensions, (1...200).contains(count) else { return count }
+        return marks.all(kind, on: post).count { !isSuspended(people[Int($0.person)].name) }
+    }
+
     func isMarked(_ post: UInt64, _ kind: MarkTable.Kind, by name: AccountName) -> Bool {
         id(of: kind, by: name, on: post) != nil
     }

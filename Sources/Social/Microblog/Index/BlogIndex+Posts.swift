@@ -55,24 +55,13 @@ extension BlogIndex.State {
         if isPublic { everything.insert(id) }
         let topic = isPublic ? topics.insert(id, under: post.topic) : PostTable.noTopic
         posts[id] = PostTable.Place(author: Int32(person), topic: topic)
-        var mentioned: [String] = []
-        var words = 0
-        let parts = MessagePart.parts(of: post.message)
-        if let link = previewedLink(in: parts) { previews.set(link, of: id) }
-        for part in parts {
-            switch part {
-            case .hashtag(let word):
-                words += 1
-                if isPublic, words <= Self.wordsPerPost { topics.insert(id, underWord: String(word)) }
-            case .mention(let name):
-                let key = AccountName(name).key
-                if mentioned.count < Self.mentionsPerPost, !mentioned.contains(key) { mentioned.append(key) }
-            case .handle(let name, let host):
-                if !post.isBackfilled, !isRemote { federation.note(AccountName("\(name)@\(host)"), in: id) }
-            case .text, .link: continue
-            }
-        }
-        for key in mentioned where !post.isBackfilled {
+        let references = references(in: post.message, post.limited?.details.remote)
+        if let link = previewedLink(among: references.links) { previews.set(link, of: id) }
+        let words = references.hashtags.prefix(Self.wordsPerPost)
+        for word in words where isPublic { topics.insert(id, underWord: word) }
+        if isRemote, post.visibility == .public { federation.timeline.insert(id, under: words) }
+        for name in references.handles where !post.isBackfilled && !isRemote { federation.note(name, in: id) }
+        for key in references.users where !post.isBackfilled {
             guard let account = accounts[key], account.name != post.user else { continue }
             notify(account.name, .init(id: id, kind: .mention, from: post.user, post: id))
             marks.set(.mention, id, by: Int32(number(of: account.name)), on: id, isPresent: true)
@@ -80,8 +69,6 @@ extension BlogIndex.State {
         if !post.isBackfilled { notifyWatchers(of: post.user, posted: id) }
     }
 
-    /// A post notifies at most this many of the people whom it names.
-    private static let mentionsPerPost = 50
     /// A post is listed under at most this many of its `#words`.
     private static let wordsPerPost = 50
 
@@ -97,7 +84,8 @@ extension BlogIndex.State {
         for image in new.details.images where new.remote == nil {
             picture(image.id.rawValue, in: id, by: post.user, isPresent: true)
         }
-        polls.schedule(end: new.isBackfilled ? nil : new.details.poll?.end, of: id, isPresent: true)
+        polls.schedule(
+            end: new.isBackfilled && new.remote == nil ? nil : new.details.poll?.end, of: id, isPresent: true)
         if new.visibility == .direct { list(direct: id, for: new.localAudience + [post.user], isPresent: true) }
     }
 

@@ -3,8 +3,8 @@ import TupleSpace
 /// Previews of the pages to which posts link.
 extension BlogIndex.State {
     /// The first link that leads to another site.
-    func previewedLink(in parts: [MessagePart]) -> PreviewedLink? {
-        for case .link(let address) in parts {
+    func previewedLink(among addresses: [Substring]) -> PreviewedLink? {
+        for address in addresses {
             guard let link = PreviewedLink(address) else { continue }
             if !settings.addresses.values.contains(where: { PreviewedLink.host(of: $0.address) == link.host }) {
                 return link
@@ -54,9 +54,10 @@ extension BlogIndex.State {
     }
 
     /// Whether other sites may learn that this post links to them. Links in direct posts and private topics can be secrets, and imported posts may be
-    /// thousands.
+    /// thousands. Remote strangers must not make this site fetch pages.
     private func maySendLink(of post: UInt64) -> Bool {
-        guard makesPreviews, !isQuote(post), let place = posts[post], federation.posts[post] == nil,
+        guard makesPreviews, !isQuote(post), let place = posts[post],
+            federation.posts[post] == nil || isWanted(people[Int(place.author)].name),
             limited[post].map({ $0.visibility != .direct && !$0.isBackfilled }) ?? true
         else { return false }
         return topicRights.isEmpty || !isPrivate(topic: limited[post]?.topic ?? topics.key(of: place.topic))

@@ -1,3 +1,4 @@
+import Federation
 import TupleSpace
 
 /// Quotes: posts that show another post. Any program may claim that its user quotes something, so the posts themselves must confirm it.
@@ -38,6 +39,12 @@ extension BlogIndex.State {
             guard quoter != place.author else { return nil }
             let name = people[Int(quoter)].name
             if isClosed || blocked[name] != nil || people[Int(quoter)].blocked[author] != nil { return .rejected }
+            if author.isRemote {
+                if let approval = approval(of: .quote, quote, by: author) { return approval.isEmpty ? .rejected : nil }
+                if details(of: quote)?.needsQuoteApproval == true { return .pending }
+                let isOlder = details(of: quoted)?.quoteRuleSince.map { clock.time(of: TupleID(quote)) < $0 } ?? false
+                return isOlder || permission(toQuote: quoted, for: name) == .given ? nil : .rejected
+            }
             // Existing quotes stay when the author forbids further ones. A program can change what an old tuple of its user says, so the tuple must not
             // be older than the quoted post.
             guard let forbidden, let written = marks.value(of: .quoted, by: quoter, on: quote) else { return nil }
@@ -50,20 +57,25 @@ extension BlogIndex.State {
     /// Only the author may quote a post that not everybody can read.
     func quotePolicy(of post: UInt64) -> QuotePolicy {
         guard isForAll(post) else { return .nobody }
+        if federation.posts[post] != nil {
+            return details(of: post)?.quoteRule.map { QuotePolicy($0.automatic) } ?? .everybody
+        }
         let policy = posts[post].flatMap { marks.value(of: .quotePolicy, by: $0.author, on: post) }
         return policy.flatMap(facts.quotePolicy) ?? .everybody
     }
 
     /// Whether a user may quote a post that they can read.
-    func mayQuote(_ post: UInt64, _ reader: AccountName) -> Bool {
-        guard let author = author(ofPost: post), limited[post]?.visibility != .direct else { return false }
-        if author == reader { return true }
-        guard !isBlocked(author, reader) else { return false }
-        switch quotePolicy(of: post) {
-        case .everybody: return true
-        case .followers: return followers[author]?[reader] != nil
-        case .nobody: return false
-        }
+    func mayQuote(_ post: UInt64, _ reader: AccountName) -> Bool { permission(toQuote: post, for: reader) != .refused }
+
+    /// - Parameter policy: the post's policy, if the caller knows it.
+    func permission(toQuote post: UInt64, for reader: AccountName, by policy: QuotePolicy? = nil) -> Permission {
+        guard let author = author(ofPost: post), limited.visibility(of: post) != .direct else { return .refused }
+        if author == reader { return .given }
+        guard !isBlocked(author, reader) else { return .refused }
+        let policy = policy ?? quotePolicy(of: post)
+        if policy == .everybody { return .given }
+        return permission(
+            by: (isForAll(post) ? details(of: post)?.quoteRule : nil) ?? policy.rule, of: author, for: reader)
     }
 
     // MARK: - The quotes of a post
@@ -82,7 +94,7 @@ extension BlogIndex.State {
     /// The number of quotes that everybody may read.
     func quoteCount(of post: UInt64) -> Int {
         guard let quotes = quotes[post] else { return 0 }
-        let (isForAll, refusal) = (canRead(nil), refusal(ofQuotesOf: post))
+        let refusal = refusal(ofQuotesOf: post)
         var (count, rest) = (0, Self.countedQuotes)
         quotes.forEach(newestFirst: true) { quote in
             if isForAll(quote), refusal(quote) == nil { count += 1 }

@@ -69,8 +69,9 @@ extension BlogIndex.State {
         federation.closedBoosts[post]?.contains(name) ?? false
     }
 
-    /// Whether the author of a post blocks the author of a reply. Then nobody sees the reply below that post.
+    /// Whether the author of a post blocks the author of a reply, or does not allow it. Then nobody sees the reply below that post.
     func isUnwelcome(_ reply: UInt64, below post: UInt64) -> Bool {
+        if permission(ofReply: reply, to: post) != .given { return true }
         guard let place = posts[post].map({ Int($0.author) }),
             !people[place].blocked.isEmpty || !people[place].blockedHosts.isEmpty,
             let name = author(ofPost: reply)
@@ -254,7 +255,10 @@ extension BlogIndex.State {
         let all = marks.count(.answer, on: post)
         guard all > 0 else { return 0 }
         let hasBlocks = posts[post].map { !people[Int($0.author)].blocked.isEmpty } ?? false
-        guard !limited.isEmpty || !topicRights.isEmpty || hasSuspensions || hasBlocks else { return all }
+        guard
+            !limited.isEmpty || !topicRights.isEmpty || hasSuspensions || hasBlocks
+                || details(of: post)?.replyRule != nil
+        else { return all }
         let everybody = everybody
         var (count, rest) = (0, Self.countedAnswers)
         marks.forEachAnswer(to: post, newestFirst: true) { reply in

@@ -13,6 +13,7 @@ extension BlogIndex.State {
         }
         if let found = newestAtHome(of: person, page, where: isShown) { return found }
         var lists = [person.posts, person.boosts] + person.topics.keys.compactMap { topics[$0]?.posts }
+        lists += person.topics.keys.compactMap(remotePosts(under:))
         let hidden = Set([person.muted, person.blocked].flatMap(\.keys).compactMap { numbers[$0] })
         for place in person.followed where !hidden.contains(place) {
             // This reads single properties, because copying a whole `Person` is expensive, and there may be thousands.
@@ -114,19 +115,20 @@ extension BlogIndex.State {
     func isAtHome(_ id: UInt64, by author: AccountName, of name: AccountName) -> Bool {
         if author == name { return true }
         guard let person = person(name) else { return false }
-        guard person.following[author] != nil || person.topics.keys.contains(where: { topics.contains(id, under: $0) })
+        guard person.following[author] != nil || person.topics.keys.contains(where: { isUnder($0, id) })
         else { return false }
         let tests = HomeTests(
             readerContext: readerContext(of: name), passesOptions: passesFollowOptions(of: name, atHome: true))
         return isMeant(id, for: person, tests) && !isRepeated(id, for: person, tests)
     }
 
-    /// False if the only reason to show the post is a `#word` whose topic its author may not post to.
+    /// False if the only reason to show the post is a `#word` whose topic its author may not post to, or if an admin limits that author.
     private func isMeantForHome(_ id: UInt64, of person: BlogIndex.Person) -> Bool {
+        if !person.topics.isEmpty, boosts[id] == nil, isLimited(id, for: person) { return false }
         guard person.topics.keys.contains(where: { topicRights[$0]?.isRestricted ?? false }),
             let author = author(ofPost: id), author != person.name, person.following[author] == nil
         else { return true }
-        return person.topics.keys.contains { topics.contains(id, under: $0) && shows(id, under: $0) }
+        return person.topics.keys.contains { self.isUnder($0, id) }
     }
 
     func everything(for name: AccountName?, _ page: StatusPage) -> PageIDs {
@@ -134,7 +136,7 @@ extension BlogIndex.State {
     }
 
     func topic(_ topic: String, for name: AccountName?, _ page: StatusPage) -> PageIDs {
-        posts(under: topic, with: PostConditions(), for: name, page)
+        posts(under: topic, with: PostConditions(from: .any), for: name, page)
     }
 
     /// - Parameter topic: nil for all topics.
@@ -144,12 +146,17 @@ extension BlogIndex.State {
         // `#tea` means the topic tea. Posts whose topic is literally `#tea`, as in raw tuples, are included.
         func keys(_ topic: String) -> Set<String> { Set([topic, PostRules.plain(topic: topic)].map(TopicTable.key)) }
         func isUnder(_ id: UInt64, _ keys: Set<String>) -> Bool {
-            keys.contains { topics.contains(id, under: $0) && shows(id, under: $0) }
+            keys.contains { self.isUnder($0, id) }
         }
         let places = topic.map { conditions.anyTopics.reduce(keys($0)) { $0.union(keys($1)) } }
         let (all, none) = (conditions.allTopics.map(keys), conditions.noTopics.map(keys))
         let isListed = isListed(for: name)
-        return page.merge(places?.compactMap { topics[$0]?.posts } ?? [everything]) { id in
+        var lists = conditions.origin == .remote ? [] : places?.compactMap { topics[$0]?.posts } ?? [everything]
+        if conditions.origin != .local, name != nil {
+            lists += places?.compactMap(remotePosts(under:)) ?? [federation.timeline.posts]
+        }
+        return page.merge(lists) { id in
+            if places == nil, isRemoteReply(id) { return false }
             if let links = conditions.links, !(previews.links[id].map(links.contains) ?? false) { return false }
             return isListed(id) && places.map { isUnder(id, $0) } ?? true && all.allSatisfy { isUnder(id, $0) }
                 && !none.contains { isUnder(id, $0) } && (!conditions.hasImages || hasImages(id))
@@ -175,7 +182,9 @@ extension BlogIndex.State {
             if without.contains(.sensitive), let details = details(of: boosts[id]?.post ?? id) {
                 guard !details.isSensitive, details.warning.isEmpty else { return false }
             }
-            return topic.map { topics.contains(id, under: PostRules.plain(topic: $0)) } ?? true
+            return topic.map(PostRules.plain(topic:)).map {
+                topics.contains(id, under: $0) || federation.timeline.hashtags.contains(id, under: $0)
+            } ?? true
         }
     }
 

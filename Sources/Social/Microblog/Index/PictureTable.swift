@@ -6,6 +6,8 @@ struct PictureTable: Sendable {
     private(set) var records: [UInt64: PictureRecord] = [:]
     /// Pictures whose bytes are in their tuples, as release 0.1.0 stored them.
     private(set) var inTuples: Set<UInt64> = []
+    /// The site's custom emoji, by code.
+    private(set) var emoji: [String: UInt64] = [:]
     /// The storage that each owner uses.
     private(set) var usage: [AccountName: PictureUsage] = [:]
     /// The pictures of reported posts, each with the ids of the copies that have it: see `ReportedPost`.
@@ -17,6 +19,8 @@ struct PictureTable: Sendable {
 
     /// - Parameter record: nil if the picture is gone. Repeated calls change nothing.
     mutating func set(_ id: UInt64, _ record: PictureRecord?) {
+        if let former = records[id], emoji[former.description] == id { emoji[former.description] = nil }
+        if let record, record.owner == PictureService.emojiOwner { emoji[record.description] = id }
         if let former = records[id] {
             usage[former.owner]? -= former
             if usage[former.owner]?.count == 0 { usage[former.owner] = nil }

@@ -115,6 +115,10 @@ struct TopicTable: Sendable {
 
     mutating func remove(_ id: UInt64, _ topic: Int32) {
         remove(id, from: topic)
+        remove(wordsOf: id)
+    }
+
+    mutating func remove(wordsOf id: UInt64) {
         for word in words(of: id) {
             words.remove(word.key)
             remove(id, from: word.topic)

@@ -55,6 +55,7 @@ extension PostDetails {
     var outline: PostDetails {
         var outline = self
         outline.images = images.isEmpty ? [] : [.placeholder]
+        outline.remote = nil
         return outline
     }
 }

@@ -116,6 +116,12 @@ struct PageIDs: Sendable {
 
 /// Further conditions for the posts of a list.
 package struct PostConditions: Equatable, Sendable {
+    package enum Origin: Sendable {
+        case local, remote, any
+    }
+
+    /// Visitors get no remote posts in any case.
+    package var origin = Origin.local
     package var hasImages = false
     /// Further topics whose posts are included in the list of a topic.
     package var anyTopics: [String] = []
@@ -125,5 +131,5 @@ package struct PostConditions: Equatable, Sendable {
     /// The digests of links, if each post must show the preview of one.
     var links: Set<UInt64>?
 
-    package init() {}
+    package init(from origin: Origin = .local) { self.origin = origin }
 }

@@ -1,3 +1,4 @@
+import Federation
 import Localization
 import TupleSpace
 
@@ -140,6 +141,8 @@ extension ModerationService {
 extension PostDetails {
     /// Whether the details are no longer than those of posts that people write here.
     fileprivate var isOfUsualSize: Bool {
-        images.count <= BlogLimits.picturesPerPost && value.encodedByteCount <= PostRules.messageBytes * 4
+        images.count
+            <= (images.allSatisfy { $0.remote != nil } ? FederationLimits.attachments : BlogLimits.picturesPerPost)
+            && value.encodedByteCount <= PostRules.messageBytes * 4
     }
 }

@@ -1,3 +1,4 @@
+import Federation
 import TupleSpace
 
 /// A stored image: what a page must know before the bytes arrive.
@@ -7,8 +8,8 @@ package struct AttachedPicture: Hashable, Sendable, Identifiable {
     package var description: String
     package var width: Int
     package var height: Int
-    /// The address of a remote picture. It counts only in posts by remote users.
-    var url: String?
+    /// It counts only in posts by remote users.
+    @Boxed package var remote: RemoteFile?
 
     package init(id: TupleID, description: String, width: Int, height: Int) {
         (self.id, self.description, self.width, self.height) = (id, description, width, height)
@@ -19,13 +20,16 @@ package struct AttachedPicture: Hashable, Sendable, Identifiable {
             return nil
         }
         self.init(id: TupleID(id), description: entries["description"]?.text ?? "", width: width, height: height)
-        url = entries["url"]?.text
+        remote = RemoteFile(entries)
     }
 
     var value: Value {
         .map([
             "id": .id(id.rawValue), "width": .int(Int64(width)), "height": .int(Int64(height)),
-            "description": description.isEmpty ? nil : .string(description), "url": url.map { .string($0) },
+            "description": description.isEmpty ? nil : .string(description), "url": remote.map { .string($0.url) },
+            "kind": remote.flatMap { $0.kind == .image ? nil : .string($0.kind.rawValue) },
+            "duration": remote?.milliseconds.map { .int(Int64($0)) }, "poster": remote?.poster.map(Value.string),
+            "blurhash": remote?.blurhash.map(Value.string), "focus": remote?.focus.map(Value.string),
         ])
     }
 }

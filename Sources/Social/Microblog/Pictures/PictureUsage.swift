@@ -25,7 +25,7 @@ extension BlogIndex {
     /// The number of bytes of all pictures, and of those of the user who has most.
     package var pictureUsage: (all: Int, largest: Int) {
         let usage = read { $0.media.usage }
-        let people = usage.filter { $0.key != PreviewCard.owner }
+        let people = usage.filter { $0.key != PreviewCard.owner && $0.key != PictureService.emojiOwner }
         return (usage.values.reduce(0) { $0 + $1.bytes }, people.values.map(\.bytes).max() ?? 0)
     }
 }
@@ -33,7 +33,8 @@ extension BlogIndex {
 extension PictureService {
     /// The users with pictures, those with the most bytes first.
     package func pictureUsage() -> [(name: AccountName, usage: PictureUsage)] {
-        Self.sorted(index.read { $0.media.usage }.filter { $0.key != PreviewCard.owner })
+        Self.sorted(
+            index.read { $0.media.usage }.filter { $0.key != PreviewCard.owner && $0.key != PictureService.emojiOwner })
     }
 
     /// The pictures in previews of links.

@@ -48,7 +48,8 @@ extension Post {
             let visibility = Visibility(rawValue: entries["visibility"]?.text ?? Visibility.public.rawValue)
         else { return nil }
         self.init(id: id == 0 ? stored.id : TupleID(id), user: user, topic: topic, message: message)
-        var limited = LimitedPost(tuple: stored.id, visibility: visibility, details: PostDetails(entries))
+        var limited = LimitedPost(
+            tuple: stored.id, visibility: visibility, details: PostDetails(entries, isRemote: entries["uri"] != nil))
         limited.isBackfilled = entries["old"] == .bool(true)
         limited.isShared = entries["shared"] == .bool(true)
         limited.remote = RemoteOrigin(entries)

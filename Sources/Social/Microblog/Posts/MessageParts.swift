@@ -27,9 +27,12 @@ extension MessagePart {
         var index = message.startIndex
         // The character before `index`. Accents and `_` are skipped, because they belong to the character before them.
         var before: Unicode.Scalar = " "
+        var codeEnd = message.startIndex
         while index < end ?? message.endIndex {
             let scalar = scalars[index]
-            if let part = part(in: message, at: index, scalar, behind: before) {
+            if scalar == "`", index >= codeEnd, !before.isWord { codeEnd = endOfCode(Substring(scalars[index...])) }
+            // Between backticks, `@media` is no mention, and `#include` no hashtag.
+            if index >= codeEnd || scalar.isASCIIWord, let part = part(in: message, at: index, scalar, behind: before) {
                 if textStart < index { parts.append(.text(message[textStart..<index])) }
                 parts.append(part)
                 (index, textStart, before) = (part.endIndex, part.endIndex, "a")
@@ -40,6 +43,18 @@ extension MessagePart {
         }
         if textStart < message.endIndex { parts.append(.text(message[textStart...])) }
         return parts
+    }
+
+    /// The end of the code with which a text begins, or of its first backticks if nothing closes them. Only a fence may span lines.
+    private static func endOfCode(_ text: Substring) -> String.Index {
+        let signs = text.utf8.prefix { $0 == UInt8(ascii: "`") }
+        var (run, place) = (0, signs.endIndex)
+        while place < text.endIndex, signs.count >= 3 || text.utf8[place] != UInt8(ascii: "\n") {
+            run = text.utf8[place] == UInt8(ascii: "`") ? run + 1 : 0
+            place = text.utf8.index(after: place)
+            if run == min(signs.count, 3) { return place }
+        }
+        return signs.endIndex
     }
 
     /// The end of the part in the message.

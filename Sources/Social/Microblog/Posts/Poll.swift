@@ -1,3 +1,4 @@
+import Federation
 import ByteCoding
 import Localization
 import TupleSpace
@@ -28,6 +29,17 @@ package struct Poll: Hashable, Sendable {
         if let problem = problem(lasting: seconds) { throw BlogError(.invalid, problem) }
         end = now + UInt64(seconds) * 1_000
     }
+
+    /// The poll of a remote post; nil if it exceeds the limits.
+    init?(_ remote: NotePoll, now: UInt64) {
+        options = remote.options.map { RemoteText.cut($0.replacing("\n", with: " "), toBytes: Self.optionBytes) }
+        (isMultiple, hidesTotals) = (remote.isMultiple, false)
+        end = min(remote.end ?? .max, remote.isClosed ? now : Self.endLimit - 1)
+        guard options.count <= FederationLimits.pollOptions else { return nil }
+    }
+
+    /// Remote polls may be open for ever.
+    package var hasEnd: Bool { end < Self.endLimit - 1 }
 
     private func problem(lasting seconds: Int) -> Phrase? {
         let (count, length, time) = (Self.optionCount, Self.optionLength, Self.seconds)
@@ -62,8 +74,8 @@ package struct Poll: Hashable, Sendable {
     private static let endLimit: UInt64 = 1 << 45
 
     /// Reads a poll from a post's tuple. Any program may write such a map, so this returns nil if it could not have been made here.
-    init?(_ entries: [Value.MapEntry]) {
-        guard case .list(let list)? = entries["options"], Self.optionCount.contains(list.count),
+    init?(_ entries: [Value.MapEntry], isRemote: Bool = false) {
+        guard case .list(let list)? = entries["options"], isRemote || Self.optionCount.contains(list.count),
             let end = entries["end"]?.id, end < Self.endLimit
         else { return nil }
         options = list.compactMap(\.text)
@@ -96,7 +108,7 @@ package struct Poll: Hashable, Sendable {
 
 /// Clients of the tuplespace, feeds and earlier servers do not know polls. For them, the options follow the message, one per line.
 extension PostDetails {
-    private var optionLines: String { (poll?.options ?? []).map { "\n- \($0)" }.joined() }
+    var optionLines: String { (poll?.options ?? []).map { "\n- \($0)" }.joined() }
 
     /// The message for the post's tuple: the author's words and the options.
     func message(_ words: String) -> String {

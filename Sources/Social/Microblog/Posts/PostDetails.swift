@@ -1,3 +1,4 @@
+import Federation
 import Localization
 import TupleSpace
 
@@ -13,16 +14,45 @@ package struct PostDetails: Hashable, Sendable {
     /// The application that sent the post; nil if unknown.
     package var application: String?
 
+    package var isMarkdown = false
+    /// The people who may reply, besides those whom the post mentions; nil for everybody.
+    var replyRule: InteractionRule?
+    /// The same for quotes of a remote post; nil if it does not say. Local posts have a `Fact.quotePolicy`.
+    var quoteRule: InteractionRule?
+    /// Whether this local post shows the remote post that it quotes only once its author has approved.
+    package internal(set) var needsQuoteApproval = false
+    /// Proves that the parent's rule allowed this reply when it was written. It then stays if its author unfollows.
+    var replySeal: UInt64?
+    /// When a stored remote post got its first `quoteRule`, in milliseconds since 1970. Older quotes stay.
+    var quoteRuleSince: UInt64?
+    @Boxed var remote: RemoteContent?
+
+    /// The people who may reply. Mentioned people always may.
+    package var replyPolicy: QuotePolicy {
+        get { replyRule.map { QuotePolicy($0.automatic) } ?? .everybody }
+        set { replyRule = newValue == .everybody ? nil : newValue.rule }
+    }
+
     package init() {}
 
-    init(_ entries: [Value.MapEntry]) {
+    /// - Parameter isRemote: whether a server wrote the map for a remote post. The programs of local users could forge its further entries.
+    init(_ entries: [Value.MapEntry], isRemote: Bool = false) {
+        isMarkdown = entries["format"]?.text == "markdown"
+        needsQuoteApproval = entries["asks"] == .bool(true)
+        replyRule = entries["replies"]?.text.flatMap(InteractionRule.init(text:))
+        replySeal = entries["seal"]?.id
+        if isRemote {
+            quoteRuleSince = entries["ruled"]?.id
+            quoteRule = entries["quotes"]?.text.flatMap(InteractionRule.init(text:))
+            remote = RemoteContent(entries)
+        }
         warning = entries["warning"]?.text ?? ""
         isSensitive = entries["sensitive"] == .bool(true)
         language = entries["language"]?.text
         if case .list(let list)? = entries["images"] {
             images = list.compactMap { $0.entries.flatMap(AttachedPicture.init) }
         }
-        poll = entries["poll"]?.entries.flatMap(Poll.init)
+        poll = entries["poll"]?.entries.flatMap { Poll($0, isRemote: isRemote) }
         // Long names are ignored: any program may write such a map, and every reader receives the name.
         application = entries["application"]?.text.flatMap { $0.utf8.count <= 800 ? $0 : nil }
     }
@@ -39,7 +69,17 @@ package struct PostDetails: Hashable, Sendable {
     }
 
     var value: Value {
+        guard let remote else { return commonValue }
+        return .map(
+            ((commonValue.entries ?? []) + remote.entries).sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }
+        )
+    }
+
+    private var commonValue: Value {
         .map([
+            "format": isMarkdown ? .string("markdown") : nil, "asks": needsQuoteApproval ? .bool(true) : nil,
+            "seal": replySeal.map { .id($0) }, "ruled": quoteRuleSince.map { .id($0) },
+            "replies": replyRule.map { .string($0.text) }, "quotes": quoteRule.map { .string($0.text) },
             "warning": warning.isEmpty ? nil : .string(warning), "sensitive": isSensitive ? .bool(true) : nil,
             "language": language.map { .string($0) }, "images": images.isEmpty ? nil : .list(images.map(\.value)),
             "poll": poll?.value, "application": application.map { .string($0) },

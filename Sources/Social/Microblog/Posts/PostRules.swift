@@ -4,7 +4,7 @@ import Localization
 ///
 /// - user: 1 to 32 characters of `A-Z a-z 0-9 _`.
 /// - topic: 1 to 64 characters, without white space, control characters and `/`. `.` and `..` are forbidden, because they do not work in addresses.
-/// - message: 1 to 500 characters (grapheme clusters; an address counts as 23 at most), one of them visible. No control characters but newline and
+/// - message: 1 to 500 characters, or `Site.postLength` (grapheme clusters; an address counts as 23 at most), one of them visible. No control characters but newline and
 ///   tab.
 ///
 /// Grapheme clusters depend on the server's Unicode version. So the rules are checked before a post is proposed, and never when it is applied.
@@ -14,22 +14,26 @@ package enum PostRules {
     package static let topicBytes = 256
     package static let messageLength = 1...500
     /// Bytes are limited, too, because a grapheme cluster may have any number of scalars.
-    package static let messageBytes = 10_000
+    package static let messageBytes = 32_000
     /// The maximum number of characters that an address counts as. All clients of the Mastodon API count like this.
     package static let linkLength = 23
     /// The message of a post that has only pictures, because the message of a tuple cannot be empty.
     package static let wordlessMessage = "\u{1F5BC}"
 
     /// Checks the plain form of all three fields, and returns the problems in the order of the fields.
-    package static func problems(user: String, topic: String, message: String) -> [PostError] {
+    package static func problems(user: String, topic: String, message: String, limit: Int = messageLength.upperBound)
+        -> [PostError]
+    {
         [
             problem(user: plain(user: user)), problem(topic: plain(topic: topic)),
-            problem(message: plain(message: message)),
+            problem(message: plain(message: message), limit: limit),
         ].compactMap { $0 }
     }
 
-    package static func check(user: String, topic: String, message: String) throws(PostError) {
-        if let problem = problems(user: user, topic: topic, message: message).first { throw problem }
+    package static func check(user: String, topic: String, message: String, limit: Int = messageLength.upperBound)
+        throws(PostError)
+    {
+        if let problem = problems(user: user, topic: topic, message: message, limit: limit).first { throw problem }
     }
 
     package static func problem(user: String) -> PostError? {
@@ -68,7 +72,8 @@ package enum PostRules {
         return nil
     }
 
-    package static func problem(message: String) -> PostError? {
+    package static func problem(message: String, limit: Int = messageLength.upperBound) -> PostError? {
+        let messageLength = 1...limit
         if message.unicodeScalars.allSatisfy(\.isBlank) {
             return PostError(.message, "a message is missing: it has \(range(messageLength)) characters")
         }

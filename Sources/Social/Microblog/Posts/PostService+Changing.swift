@@ -1,3 +1,4 @@
+import Federation
 import Localization
 import TupleSpace
 
@@ -14,13 +15,21 @@ extension PostService {
         guard post.user == user.name else { throw BlogError(.notAllowed, "Only the author can change a post.") }
         let old = index.read { $0.details(of: id.rawValue) } ?? PostDetails()
         var (new, details) = (post, details)
-        details.application = old.application
+        // A stricter rule would hide the replies that people have written.
+        (details.application, details.replyRule, details.needsQuoteApproval) = (
+            old.application, old.replyRule, old.needsQuoteApproval
+        )
+        details.replySeal = old.replySeal
+        // The post may be from a time with a higher limit.
+        let length = PostRules.length(
+            of: old.words(of: post.message, quoting: index.read { $0.quoted(by: id.rawValue) }.map { TupleID($0) }))
+        let limit = max(index.read { $0.settings.site.site.postLength }, min(length, Site.postLengths.upperBound))
         let quoted = index.read { $0.claims(of: id.rawValue)?.quoted }.map { TupleID($0) }
         let former = quoted.map { QuotedAddress.split(old.words(of: post.message), quoting: $0) }
         let words = Self.words(message, details, quoting: quoted)
         new.message = details.message(former?.address?.added(to: words) ?? words)
         new.topic = topic(of: post, saying: former?.words ?? old.words(of: post.message), now: words)
-        try PostRules.check(user: user.name.text, topic: new.topic, message: words)
+        try PostRules.check(user: user.name.text, topic: new.topic, message: words, limit: limit)
         try check(details)
         guard post.message != new.message || old != details else { return }
         let left = pictures.onlyShown(by: id, old.images.map(\.id), of: user.name)

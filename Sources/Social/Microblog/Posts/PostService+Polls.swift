@@ -15,6 +15,7 @@ extension PostService {
         }
         let vote = Vote(by: user.name, post: post, choices: choices, question: results.poll.question)
         let same = Vote.template(by: user.name, post: post, question: vote.question)
+        if status.original.account.name.isRemote { try database.requireRichPosts() }
         do {
             try await database.commit(
                 BlogTransaction(
@@ -22,7 +23,8 @@ extension PostService {
                     [
                         .absent(space: BlogSpaces.relations, .init(same)),
                         .write(vote.record.fields, to: BlogSpaces.relations),
-                    ], federating: .nothing))
+                    ], federating: .vote(in: post, choices.map { results.poll.options[$0] })))
+            federation.refreshSoon([post.rawValue])
         } catch let failure as Failure where failure.code == .statementFailed {
             throw BlogError(.invalid, Self.hasVoted)
         }
@@ -55,7 +57,11 @@ extension PostService {
     func endPolls() async {
         while !Task.isCancelled {
             // Polls end here a second late, because votes from the last moment may still be on their way.
-            if let now = clock.certainNow { index.endPolls(upTo: now - min(now, 1_000)) }
+            if let now = clock.certainNow {
+                let end = now - min(now, 1_000)
+                federation.refreshSoon(index.read { $0.polls.ends.due(at: end) }.map(\.item))
+                index.endPolls(upTo: end)
+            }
             await Task.pause(for: .seconds(1))
         }
     }

@@ -47,10 +47,12 @@ extension PostService {
         {
             draft.visibility = .direct
         }
+        if let parent { try await checkReply(in: &draft, to: parent.id.rawValue, as: user) }
         try await checkQuote(in: &draft, answering: parent, as: user)
         let words = Self.words(draft.message, draft.details, quoting: draft.quoted?.post)
         let topic = topic(of: draft, words, answering: parent, by: user)
-        try PostRules.check(user: user.name.text, topic: topic, message: words)
+        try PostRules.check(
+            user: user.name.text, topic: topic, message: words, limit: index.read { $0.settings.site.site.postLength })
         try check(draft.details)
         let message = draft.details.message(draft.quoted?.added(to: words) ?? words)
         var post = Post(id: TupleID(0), user: user.name, topic: topic, message: message)
@@ -67,8 +69,23 @@ extension PostService {
                     && !state.isPrivate(topic: TopicTable.key(topic))
             }
         }
+        if draft.details.needsQuoteApproval, !index.read({ $0.federation.isOn && $0.mayLeave(post) }) {
+            throw BlogError(
+                .invalid, "This post stays on this site, so the quoted author cannot be asked. Use a link instead.")
+        }
         if post.limited != nil { try await checkMemory(of: user) }
         return (post, parent, draft)
+    }
+
+    private func checkReply(in draft: inout Draft, to parent: UInt64, as user: SignedInUser) async throws {
+        guard draft.visibility != .direct, index.read({ $0.details(of: parent)?.replyRule != nil }) else { return }
+        switch index.read({ $0.permission(toReplyTo: parent, for: user.name) }) {
+        case .refused: throw BlogError(.notAllowed, "The author has limited who can reply to this post.")
+        case .needsApproval: try database.requireRichPosts()
+        case .given:
+            _ = try await database.clusterSecret()
+            draft.details.replySeal = index.read { $0.seal(ofReplyTo: parent, by: user.name) }
+        }
     }
 
     /// Whether a reply for the user's followers must be a direct one. Followers-only posts reach no remote followers if
@@ -189,7 +206,7 @@ extension PostService {
             if guarded != nil {
                 transaction.add(.read(space: BlogSpaces.accounts, .init(Account.template(of: user.account, as: nil))))
             }
-            transaction.federate(.post(post, written))
+            transaction.federate(.post(post, written, quoting: draft.quoted?.post))
             return try await database.commit(transaction, key: key).id(of: written)
         }
         let key = key.map { IdempotencyKey(key: "\(user.name)/\($0.key)", digest: $0.digest) }
@@ -202,7 +219,7 @@ extension PostService {
         var transaction = try BlogTransaction(for: user, atLeast: .user, authorizedBy: guarded, rights)
         let written = Self.add(post, of: draft, answering: parent, to: &transaction)
         transaction.add(contentsOf: showing)
-        transaction.federate(.post(post, written))
+        transaction.federate(.post(post, written, quoting: draft.quoted?.post))
         return try await database.commit(transaction, key: key).id(of: written)
     }
 
@@ -267,6 +284,7 @@ extension PostService {
     }
 
     func check(_ details: PostDetails) throws {
+        if details.isMarkdown || details.replyRule != nil { try database.requireRichPosts() }
         guard details.warning.count <= BlogLimits.warningLength, details.warning.utf8.count <= PostRules.messageBytes
         else {
             throw BlogError(.invalid, "A warning has at most \(BlogLimits.warningLength) characters.")

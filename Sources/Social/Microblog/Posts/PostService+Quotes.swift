@@ -1,3 +1,4 @@
+import Federation
 import Localization
 import TupleSpace
 
@@ -32,6 +33,8 @@ extension PostService {
         guard let address = draft.quoted else { return }
         let (id, author, post) = try await quotable(address.post, by: user).original
         draft.quoted?.post = id
+        draft.details.needsQuoteApproval = post.details.quoteRule != nil
+        if draft.details.needsQuoteApproval { try database.requireRichPosts() }
         // Everybody who can read the quote should be able to read the quoted post.
         if post.visibility == .private, !draft.visibility.isClosed { draft.visibility = .private }
         guard draft.visibility == .direct, author.name != user.name, parent?.user != author.name,
@@ -102,7 +105,19 @@ extension PostService {
             throw BlogError(.notAllowed, "Only the author of the quoted post can withdraw it.")
         }
         let fact = Fact.withdrawnQuote(by: user.name, post: quote.rawValue, of: known)
-        try await database.set(fact, isWithdrawn, as: user)
+        guard database.knowsRichPosts, let site = index.read({ $0.federation.isOn ? $0.federation.site : nil }) else {
+            try await database.set(fact, isWithdrawn, as: user)
+            return
+        }
+        var transaction = BlogTransaction(
+            for: user, [.takeIfAny(space: fact.space, .init(fact.template))], federating: .nothing)
+        if isWithdrawn { transaction.add(.write(fact.fields, to: fact.space)) }
+        let uri = try await database.addresses(ofRemotePosts: [quote]).first
+        transaction.add(
+            contentsOf: index.read {
+                $0.steps(toApprove: !isWithdrawn, quote.rawValue, at: uri ?? site.post(quote.rawValue))
+            })
+        try await database.commit(transaction)
     }
 
     /// Whether a user may quote a post that they can read.
@@ -112,6 +127,22 @@ extension PostService {
 }
 
 extension BlogIndex.State {
+    /// The steps that tell other instances that a local author has withdrawn a post from a quote, or shows it there again.
+    fileprivate func steps(toApprove isApproved: Bool, _ quote: UInt64, at uri: String) -> [Transaction.Step] {
+        guard let quoted = quoted(by: quote), let author = author(ofPost: quoted),
+            let quoter = self.author(ofPost: quote)
+        else { return [] }
+        var entry = OutboxEntry(
+            isApproved ? .acceptQuote : .revokeQuote, by: author.text, isByServer: true, object: quoted)
+        (entry.subject, entry.post) = (uri, quote)
+        guard quoter.isRemote else {
+            return steps(toRefresh: quote) + (isApproved || !isPublic(quote) ? [] : [entry.step()])
+        }
+        // The id of the request is not stored, so the response names the quote as its instrument.
+        (entry.to, entry.uri) = (isApproved || !isForAll(quote) ? [quoter.text] : [], "\(uri)#quote-request")
+        return GrantedApproval.steps(isApproved, .quote, uri, about: quoted, by: author) + [entry.step()]
+    }
+
     /// Says why a user who wants to quote a post does not find it.
     fileprivate func reason(whyNobodyShows id: UInt64, to reader: AccountName) -> BlogError {
         let post = boosts[id]?.post ?? id

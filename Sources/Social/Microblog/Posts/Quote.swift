@@ -1,9 +1,14 @@
+import Federation
 import TupleSpace
 
-/// The people who may quote a post, besides its author.
+/// The people who may quote or reply to a post, besides its author.
 package enum QuotePolicy: String, Sendable, CaseIterable {
     case everybody = "public"
     case followers, nobody
+
+    init(_ group: InteractionRule.Group) { self = QuotePolicy(rawValue: group.rawValue) ?? .nobody }
+
+    package var rule: InteractionRule { InteractionRule(automatic: .init(rawValue: rawValue) ?? .nobody) }
 }
 
 /// The quoted post, as a reader of the post that quotes it sees it.
@@ -11,6 +16,8 @@ package struct Quote: Equatable, Sendable {
     /// In Mastodon's terms.
     package enum State: String, Sendable {
         case accepted
+        /// The remote author of the quoted post has not approved yet.
+        case pending
         /// The author of the quoted post has withdrawn it from this quote.
         case revoked
         /// The author of the quoted post does not allow this quote, or one of the two authors blocks the other.
@@ -93,7 +100,7 @@ extension PostDetails {
     /// The author's own words, without the options of a poll and the address of a quoted post.
     func words(of message: String, quoting post: TupleID?) -> String {
         let words = words(of: message)
-        guard let post else { return words }
+        guard let post, remote == nil else { return words }
         let own = QuotedAddress.split(words, quoting: post).words
         return own == PostRules.wordlessMessage ? "" : own
     }

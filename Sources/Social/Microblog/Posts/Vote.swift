@@ -1,3 +1,4 @@
+import Federation
 import TupleSpace
 
 /// A user's vote in a poll: `("vote", name, post, choices, question)` in `BlogSpaces.relations`. Nobody but the voter and servers can read it.
@@ -18,7 +19,7 @@ struct Vote: Equatable, Sendable {
     /// - Returns: nil for a record of another kind, and for impossible choices.
     init?(_ record: PersonalRecord, id: UInt64) {
         guard record.kind == .vote, record.values.count == 3, let post = record.values[0].id,
-            case .list(let choices) = record.values[1], choices.count <= Poll.optionCount.upperBound,
+            case .list(let choices) = record.values[1], choices.count <= FederationLimits.pollOptions,
             let question = record.values[2].id
         else { return nil }
         self.init(by: record.by, post: TupleID(post), choices: choices.compactMap(\.int), question: question)

@@ -159,8 +159,9 @@ package final class SearchIndex: Sendable {
 
     /// Merges the index daily. FTS5 keeps the words of deleted posts until then, and SQLite's log keeps their pages.
     private func keepCompacting() async throws {
-        while true {
-            try await Task.sleep(for: .seconds(86_400))
+        // The first pause is short, because a server may be restarted every day.
+        for hours in sequence(first: 1, next: { _ in 24 }) {
+            try await Task.sleep(for: .seconds(hours * 3_600))
             try await thread.run { [self] in
                 try writing.use(path) { database in
                     for table in SearchSource.allCases.compactMap(\.table) {
@@ -275,6 +276,9 @@ package final class SearchIndex: Sendable {
                     let isMany = batch.events.count > Self.few
                     if isFirst, isMany, source.table != nil { try await Task.sleep(for: Self.otherStreams) }
                     isFirst = false
+                    try await apply(batch, from: source)
+                } else if batch.position > position {
+                    // The cluster forgets old positions, and a restart would then read all posts again.
                     try await apply(batch, from: source)
                 }
                 position = batch.position

@@ -1,3 +1,4 @@
+import Federation
 import TupleSpace
 
 /// The tables of the search index. Each post has a row in `posts` or `limited`, with these columns:
@@ -185,7 +186,8 @@ private struct SearchClaim {
 extension PostDetails {
     /// The words that people wrote beside the message, as they are in the index. The message itself has the options of a poll.
     fileprivate var searchWords: String {
-        SearchWords.indexed(([warning] + images.map(\.description)).filter { !$0.isEmpty }.joined(separator: "\n"))
+        let texts: [String] = [warning] + images.map(\.description) + (remote?.tags.hashtags ?? []).map { "#\($0)" }
+        return SearchWords.indexed(texts.filter { !$0.isEmpty }.joined(separator: "\n"))
     }
 
     fileprivate var searchTraits: String {

@@ -20,6 +20,9 @@ package struct Site: Equatable, Sendable {
     package var rules: [String] = []
     /// The contact for visitors: an e-mail address, the address of a page, or `@name`.
     package var contact = ""
+    /// The maximum number of characters in a post.
+    package var postLength = Site.postLengths.lowerBound
+    package static let postLengths = PostRules.messageLength.upperBound...5_000
 
     /// Whether people who are signed out can use the contact. They cannot write to an `@name`.
     package var isContactForVisitors: Bool {
@@ -44,6 +47,7 @@ package struct Site: Equatable, Sendable {
         description = entries["description"]?.text ?? ""
         about = entries["about"]?.text ?? ""
         contact = entries["contact"]?.text ?? ""
+        if let length = entries["post length"]?.int, Self.postLengths.contains(length) { postLength = length }
         if case .list(let list)? = entries["rules"] { rules = list.compactMap(\.text) }
     }
 
@@ -57,6 +61,7 @@ package struct Site: Equatable, Sendable {
             .map([
                 "name": name == Self.usualName ? nil : text(name), "description": text(description),
                 "about": text(about), "contact": text(contact),
+                "post length": postLength == Self.postLengths.lowerBound ? nil : .int(Int64(postLength)),
                 "rules": rules.isEmpty ? nil : .list(rules.map { .string($0) }),
             ]),
         ]
@@ -85,6 +90,12 @@ package struct Site: Equatable, Sendable {
         try check(about, Phrase("The text about the site"), Self.aboutLength)
         try check(contact, Phrase("The contact"), Self.contactLength)
         for rule in rules { try check(rule, Phrase("A rule"), Self.ruleLength) }
+        guard Self.postLengths.contains(postLength) else {
+            throw BlogError(
+                .invalid,
+                "The length of posts is a number from \(Self.postLengths.lowerBound) to \(Self.postLengths.upperBound)."
+            )
+        }
         guard rules.count <= Self.ruleLimit else {
             throw BlogError(.invalid, "A site has at most \(Self.ruleLimit) rules; this one has \(rules.count).")
         }

@@ -11,6 +11,7 @@ extension SiteService {
 
     /// Changes the site's description at every server.
     package func setSite(_ site: Site, by user: SignedInUser) async throws {
+        if site.postLength != current.postLength { try database.requireRichPosts() }
         try await database.commit(BlogTransaction(for: user, atLeast: .admin, try Self.change(to: site, by: user.name)))
     }
 

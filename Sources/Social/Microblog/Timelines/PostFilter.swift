@@ -196,9 +196,9 @@ extension Status {
     func filtered(by filters: FilterSet) -> Status {
         let (id, _, post) = original
         let topic = post.topic == Post.noTopic ? "" : "#\(post.topic)"
-        let options = post.details.poll?.options ?? []
+        let further = (post.details.poll?.options ?? []) + post.details.furtherWords(of: post.words)
         let text = FilterText(
-            [post.details.warning, post.words, topic] + options + post.details.images.map(\.description))
+            [post.details.warning, post.words, topic] + further + post.details.images.map(\.description))
         return changed { $0.filters = filters.matches(text, [id, self.id]) }
     }
 }

@@ -1,3 +1,5 @@
+import RichText
+import Federation
 import TupleSpace
 
 /// A post as a reader sees it, or a boost of one.
@@ -65,6 +67,10 @@ package struct PostContent: Equatable, Sendable {
     @Boxed package var quote: Quote?
     /// The people whom the message mentions. A mention of nobody is left out.
     package var mentioned: [Account] = []
+    /// The custom emoji in the text, the warning and the poll, with paths on this site.
+    package var emoji: [CustomEmoji] = []
+    /// Whether the remote author of the parent post has yet to approve this reply.
+    package var awaitsApproval = false
     // These depend on the reader.
     package var isFavourite = false
     package var isBoosted = false
@@ -77,7 +83,11 @@ package struct PostContent: Equatable, Sendable {
     /// The reader's filters that match the post.
     package var filters: [FilterMatch] = []
     package var quotePolicy = QuotePolicy.everybody
+    /// The people whose quotes a remote author approves by hand, and whether the reader needs that.
+    package var manualQuotePolicy = QuotePolicy.nobody
+    package var mustAskToQuote = false
     package var mayQuote = false
+    package var mayReply = true
 
     /// The parent post and its author.
     package struct Parent: Equatable, Sendable {
@@ -92,6 +102,7 @@ package struct PostContent: Equatable, Sendable {
         (content.isFavourite, content.isBoosted, content.isBookmarked, content.isMuted) = (false, false, false, false)
         (content.isPinned, content.isAuthorMuted, content.filters) = (false, false, [])
         (content.quotePolicy, content.mayQuote, content.awaitsCard) = (.everybody, false, false)
+        (content.mustAskToQuote, content.mayReply) = (false, true)
         // The address of the quoted post is for everybody who can read that post.
         content.quote = quote.flatMap { $0.isReadable ? Quote(.accepted, $0.post, by: $0.author) : nil }
         return content
@@ -118,4 +129,7 @@ package struct ShownPicture: Equatable, Sendable {
     package var focus: PictureFocus?
     /// Whether the image is animated. Its small version is not.
     package var isAnimated = false
+    package var kind = MediaKind.image
+    /// The address of a remote file on its own instance.
+    package var origin: String?
 }

@@ -1,3 +1,4 @@
+import Federation
 import HeapModule
 import TupleSpace
 
@@ -281,8 +282,7 @@ extension BlogIndex.State {
         // A remote reply has the address of its parent, for the case that the parent is not stored.
         if let parent = claims?.parent, posts[parent.post] != nil { view.remote?.answers = nil }
         view.poll = view.details.poll.map { results(of: $0, in: post.id.rawValue, for: reader) }
-        view.quotePolicy = quotePolicy(of: post.id.rawValue)
-        view.mayQuote = reader.map { mayQuote(post.id.rawValue, $0) } ?? false
+        addPermissions(of: post.id.rawValue, below: claims?.parent, for: reader, to: &view)
         if let quote = claims?.quoted.map({ self.quote(of: $0, in: post.id.rawValue, for: reader) }) {
             view.quote = quote
             // The address of a hidden post is of no use.
@@ -299,8 +299,8 @@ extension BlogIndex.State {
         if marks.contains(post.id.rawValue) {
             view.replies = answerCount(of: post.id.rawValue)
             view.boosts = max(
-                0, marks.count(.boost, on: post.id.rawValue) - (federation.closedBoosts[post.id.rawValue]?.count ?? 0))
-            view.favourites = marks.count(.favourite, on: post.id.rawValue)
+                0, shownCount(.boost, on: post.id.rawValue) - (federation.closedBoosts[post.id.rawValue]?.count ?? 0))
+            view.favourites = shownCount(.favourite, on: post.id.rawValue)
             view.isFavourite = reader.map { isMarked(post.id.rawValue, .favourite, by: $0) } ?? false
             view.isBoosted = reader.map { isMarked(post.id.rawValue, .boost, by: $0) } ?? false
         }
@@ -315,7 +315,34 @@ extension BlogIndex.State {
             }
         }
         view.mentioned = mentionedAccounts(in: post)
+        view.emoji = emoji(in: post, view.details)
+        if let origin = post.limited?.remote { addCounts(of: origin, post.id.rawValue, to: &view) }
         return Status(id: post.id, account: author(post.user), content: .post(view))
+    }
+
+    private func addPermissions(
+        of id: UInt64, below parent: (post: UInt64, author: AccountName)?, for reader: AccountName?,
+        to view: inout PostContent
+    ) {
+        view.quotePolicy = quotePolicy(of: id)
+        if let rule = view.details.quoteRule, !view.visibility.isClosed {
+            view.manualQuotePolicy = QuotePolicy(rule.manual)
+        }
+        if let parent, parent.author.isRemote {
+            view.awaitsApproval = permission(ofReply: id, to: parent.post) == .needsApproval
+        }
+        guard let reader else { return }
+        let quoting = permission(toQuote: id, for: reader, by: view.quotePolicy)
+        (view.mayQuote, view.mustAskToQuote) = (quoting != .refused, quoting == .needsApproval)
+        view.mayReply = view.details.replyRule == nil || permission(toReplyTo: id, for: reader) != .refused
+    }
+
+    /// The post's own instance knows of more reactions, but may not have told of the latest local ones.
+    private func addCounts(of origin: RemoteOrigin, _ id: UInt64, to view: inout PostContent) {
+        (view.favourites, view.boosts) = (max(view.favourites, origin.likes), max(view.boosts, origin.boosts))
+        guard var results = view.poll else { return }
+        addTotals(of: origin, in: id, to: &results)
+        view.poll = results
     }
 }
 
@@ -328,14 +355,20 @@ extension TimelineService {
     package func isUnder(_ topic: String, _ id: TupleID) -> Bool {
         index.read { state in
             let topic = state.readName(ofTopic: topic)
-            return state.topics.contains(id.rawValue, under: topic)
-                && state.shows(id.rawValue, under: TopicTable.key(topic))
+            return state.isUnder(TopicTable.key(topic), id.rawValue)
         }
     }
 
     /// Whether a post would be on the public timeline, as the reader sees it.
-    package func isListed(_ id: TupleID, for reader: AccountName?) -> Bool {
-        index.read { $0.everything.contains(id.rawValue) && $0.isListed(for: reader)(id.rawValue) }
+    package func isListed(_ id: TupleID, from origin: PostConditions.Origin = .local, for reader: AccountName?) -> Bool
+    {
+        index.read { state in
+            let id = id.rawValue
+            let isRemote =
+                origin != .local && reader != nil && state.federation.timeline.posts.contains(id)
+                && !state.isRemoteReply(id)
+            return (isRemote || origin != .remote && state.everything.contains(id)) && state.isListed(for: reader)(id)
+        }
     }
 
     /// Whether a post would be on a user's home timeline.

@@ -35,6 +35,12 @@ extension FederationHTTP {
             return Self.response(try await SiteDocuments(microblog: microblog, site: site).actor().json(at: site))
         }
         routes.on(.get, "/users/:user/outbox", .discovery) { [self] in try await outbox($0) }
+        routes.on(.get, "/actor/outbox", .discovery) { [self] _ in
+            guard let site = try await documentSite(withPosts: false) else { throw Self.nothing }
+            return Self.response(OutgoingCollection.json("\(site.actor)/outbox", count: 0))
+        }
+        routes.on(.get, "/users/:user/featured", .discovery) { [self] in try await featured($0) }
+        routes.on(.get, "/posts/:id/approvals/:token", .discovery) { [self] in try await approval($0) }
         routes.on(.get, "/posts/:id/replies", .discovery) { [self] in try await replies($0) }
         routes.on(.get, "/users/:user/followers", .discovery) { [self] context in
             try await count(context) {
@@ -145,6 +151,31 @@ extension FederationHTTP {
             return Self.response(
                 try await SiteDocuments(microblog: microblog, site: site).note(status).json(at: site))
         }
+    }
+
+    private func featured(_ context: RequestContext) async throws -> Response {
+        guard let site = try await documentSite(withPosts: true) else { throw Self.nothing }
+        try await checkSigner(context, at: site)
+        let name = try account(named: AccountName(context.parameter("user"))).name
+        var notes: [JSON] = []
+        for pinned in try await microblog.accounts.pinned(by: name, for: nil) {
+            guard let status = try await microblog.outbox.publicPost(pinned.id, isSent: false) else { continue }
+            notes.append(try await SiteDocuments(microblog: microblog, site: site).note(status).json(at: site))
+        }
+        return Self.response(
+            OutgoingCollection.json(site.featured(by: name.text), count: notes.count).adding([
+                "orderedItems": .array(notes)
+            ]))
+    }
+
+    private func approval(_ context: RequestContext) async throws -> Response {
+        guard let site = try await documentSite(withPosts: true), let post = UInt64(context.parameter("id")) else {
+            throw Self.nothing
+        }
+        try await checkSigner(context, at: site)
+        guard let approval = try await microblog.outbox.approval(context.parameter("token"), about: post, at: site)
+        else { throw Self.nothing }
+        return Self.response(approval)
     }
 
     /// - Throws: 404 if nobody has this name or the account is suspended; 410 if the account was deleted. After 410,

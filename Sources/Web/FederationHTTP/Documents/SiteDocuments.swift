@@ -1,3 +1,4 @@
+import RichText
 import Federation
 import HTTPServer
 import Microblog
@@ -25,9 +26,10 @@ struct SiteDocuments: Sendable {
         let texts = [profile.note] + profile.fields.map(\.value)
         let people = texts.flatMap(microblog.accounts.people(mentionedIn:))
         person.displayName = account.displayName ?? ""
-        person.note = MessageHTML.paragraphs(profile.note, origin: origin, people: people)
+        person.note = TextHTML(origin: origin, people: people).html(of: account.bio)
+        person.emoji = absolute(microblog.pictures.emoji(of: account))
         person.properties = profile.fields.map { field in
-            let value = MessageHTML.line(MessagePart.parts(of: field.value), origin: origin, people: people)
+            let value = TextHTML(origin: origin, people: people).line(FormattedText(plain: field.value))
             return RemotePerson.Property(name: field.name, value: value)
         }
         person.url = origin + (PagePath.person(account.name) ?? PagePath.id(ofPerson: account.name))
@@ -68,8 +70,8 @@ struct SiteDocuments: Sendable {
         let (id, author, post) = status.original
         let url = origin + PagePath.post(id, by: author.name)
         let quotedPage = try await microblog.outbox.remotePage(ofQuoted: post.quote)
-        let html = MessageHTML.document(
-            post, isAnswer: post.parent != nil, page: url, quotedPage: quotedPage, origin: origin)
+        let body = post.body
+        let html = TextHTML.content(of: post, body, isReply: post.parent != nil, quotedPage: quotedPage, origin: origin)
         var note = OutgoingNote(
             id: id.rawValue, author: author.name.text, url: url, published: microblog.clock.time(of: id),
             audience: Note.Audience(rawValue: post.visibility.rawValue) ?? .direct, content: html)
@@ -85,23 +87,47 @@ struct SiteDocuments: Sendable {
             people.append(parent.account)
         }
         if quotedPage != nil, let quoted = post.quote.flatMap({ microblog.accounts.account(named: $0.author) }) {
-            people.append(quoted)
+            // An instance that does not know quotes notifies only of mentions.
+            if post.details.needsQuoteApproval, !post.visibility.isClosed {
+                note.copies = [quoted.remoteID].compactMap { $0 }
+            } else {
+                people.append(quoted)
+            }
         }
         note.mentions = mentions(of: people.filter { $0.name != author.name })
-        note.hashtags = MessageHTML.hashtags(of: post, MessagePart.parts(of: post.words)).map { word in
+        note.hashtags = post.hashtags(in: body).map { word in
             .init(word, url: origin + (PagePath.topic(word) ?? PagePath.id(ofTopic: word)))
         }
-        for image in post.details.images {
-            let shown = microblog.pictures.shown(image, of: author.name, for: nil)
-            note.pictures.append(
-                .init(
-                    url: origin + shown.address, mediaType: try await microblog.pictures.image(image.id)?.type ?? "",
-                    description: shown.image.description, width: shown.image.width, height: shown.image.height))
-        }
+        for image in post.details.images { note.pictures.append(try await picture(image, of: author.name)) }
+        (note.emoji, note.poll, note.counts) = (
+            absolute(post.emoji), post.poll.map(poll), (post.favourites, post.boosts)
+        )
+        (note.quoteRule, note.replyRule) = (post.quotePolicy.rule, post.details.replyPolicy.rule)
+        try await microblog.outbox.addApprovals(to: &note, at: site)
         return note
     }
 
-    private func mentions(of people: [Account]) -> [OutgoingNote.Mention] {
+    private func picture(_ image: AttachedPicture, of author: AccountName) async throws -> OutgoingNote.Picture {
+        let shown = microblog.pictures.shown(image, of: author, for: nil)
+        var picture = OutgoingNote.Picture(
+            url: origin + shown.address, mediaType: try await microblog.pictures.image(image.id)?.type ?? "",
+            description: shown.image.description, width: shown.image.width, height: shown.image.height)
+        (picture.blurhash, picture.focus) = (shown.blurhash, shown.focus.map { [$0.x, $0.y] } ?? [])
+        return picture
+    }
+
+    private func poll(_ results: PollResults) -> NotePoll {
+        let (poll, now) = (results.poll, microblog.clock.now)
+        return NotePoll(
+            options: poll.options, votes: results.votes(at: now) ?? poll.options.map { _ in 0 }, voters: results.voters,
+            isMultiple: poll.isMultiple, end: poll.end, isClosed: results.isOver(at: now))
+    }
+
+    private func absolute(_ emoji: [CustomEmoji]) -> [CustomEmoji] {
+        emoji.map { CustomEmoji($0.code, url: origin + $0.url) }
+    }
+
+    private func mentions(of people: [Account]) -> [Mention] {
         // Somebody may be mentioned in a reply to them.
         var ids: Set<String> = []
         return people.map { account in
@@ -115,19 +141,25 @@ struct SiteDocuments: Sendable {
     /// - Returns: nil if there is nothing to send any more. For example, the post was deleted, or its author closed it.
     func activity(for entry: OutboxEntry) async throws -> OutgoingActivity? {
         switch entry.action {
-        case .post, .edit:
+        case .post, .edit, .refresh, .requestQuote:
             // Programs may write outbox entries about the posts of other users.
             guard let status = try await microblog.outbox.publicPost(TupleID(entry.object), isSent: true),
                 status.original.account.name.text == entry.person
             else { return nil }
-            return OutgoingActivity(entry, .note(try await note(status)))
+            let note = try await note(status)
+            guard entry.action == .requestQuote else { return OutgoingActivity(entry, .note(note)) }
+            guard let quote = status.original.post.quote, quote.post.rawValue == entry.post, note.quote != nil else {
+                return nil
+            }
+            return activity(entry, .note(note), to: federation.person(quote.author)?.id)
         case .deleting: return nil
         case .delete:
             let gone = OutgoingNote(
                 id: entry.object, author: entry.person, url: "", published: 0, audience: .public, content: "")
             return OutgoingActivity(entry, .note(gone))
-        case .boost, .like, .undoBoost, .undoLike: return try await mark(entry)
-        case .follow, .undoFollow, .block, .undoBlock, .accept, .reject:
+        case .boost, .like, .undoBoost, .undoLike, .vote: return try await mark(entry)
+        case .follow, .undoFollow, .block, .undoBlock, .accept, .reject, .acceptQuote, .rejectQuote, .acceptReply,
+            .rejectReply:
             guard let name = entry.to.first, let person = federation.person(AccountName(name)) else { return nil }
             return activity(entry, .id(person.id), to: person.id)
         case .profile:
@@ -135,7 +167,7 @@ struct SiteDocuments: Sendable {
                 return nil
             }
             return OutgoingActivity(entry, .person(try await person(account)))
-        case .deleteAccount: return OutgoingActivity(entry, .none)
+        case .deleteAccount, .pin, .unpin, .revokeQuote: return OutgoingActivity(entry, .none)
         case .move:
             let successor = federation.successorID(of: AccountName(entry.person))
             return successor.map { OutgoingActivity(entry, .id($0)) }
@@ -145,7 +177,7 @@ struct SiteDocuments: Sendable {
         }
     }
 
-    /// A like or boost, or its undoing.
+    /// A like, boost or vote, or its undoing.
     private func mark(_ entry: OutboxEntry) async throws -> OutgoingActivity? {
         let uri = try await microblog.outbox.uri(of: TupleID(entry.post), at: site) ?? site.post(entry.post)
         guard let post = federation.post(uri: uri) else {
@@ -155,7 +187,7 @@ struct SiteDocuments: Sendable {
         let author = AccountName(post.author)
         // A like goes only to the post's author, who knows the post already.
         let isHidden = entry.action == .undoBoost && microblog.accounts.account(named: author)?.standing == .suspended
-        guard post.isForAll || isHidden || author.isRemote && [.like, .undoLike].contains(entry.action) else {
+        guard post.isForAll || isHidden || author.isRemote && [.like, .undoLike, .vote].contains(entry.action) else {
             return nil
         }
         let id = author.isRemote ? federation.person(author)?.id : site.person(post.author)

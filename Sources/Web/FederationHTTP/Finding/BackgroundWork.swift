@@ -24,6 +24,14 @@ final class BackgroundWork: Sendable {
 
     init(now: @escaping @Sendable () -> ContinuousClock.Instant = { .now }) { self.now = now }
 
+    var isFull: Bool {
+        state.withLock { state in
+            let now = now()
+            return state.tasks.count >= Self.limit
+                || state.next.count >= Self.remembered && state.next.values.allSatisfy { $0 > now }
+        }
+    }
+
     /// Begins work, unless it was begun within the last ten minutes.
     /// - Parameters:
     ///   - name: the same for the same work.

@@ -1,3 +1,4 @@
+import TupleJSON
 import Federation
 import Microblog
 import Timeouts
@@ -8,11 +9,14 @@ final class RemoteResolver: RemoteFinder {
     /// How long a user waits for a search, and for a page that can also be shown without the result.
     private static let timeout = (search: Duration.seconds(9), page: Duration.milliseconds(1_800))
 
-    private let microblog: Microblog
-    private let client: FederationClient
-    private let background: BackgroundWork
-
-    private var federation: FederationService { microblog.federation }
+    let microblog: Microblog
+    let client: FederationClient
+    let background: BackgroundWork
+    /// Relays, and the references in arriving posts, have queues of their own. They must not crowd out the work for which users wait.
+    let relayed = BackgroundWork()
+    let references = BackgroundWork()
+    let mentions = BackgroundWork()
+    var federation: FederationService { microblog.federation }
 
     init(microblog: Microblog, client: FederationClient, background: BackgroundWork = BackgroundWork()) {
         (self.microblog, self.client, self.background) = (microblog, client, background)
@@ -21,6 +25,12 @@ final class RemoteResolver: RemoteFinder {
     /// This site's address; nil if it does not federate now.
     private func site() async -> SiteAddress? {
         if case .on(let site) = await federation.state() { site } else { nil }
+    }
+
+    func send(_ activity: JSON, to inbox: String) async -> Bool {
+        guard let site = await site() else { return false }
+        return await microblog.log.attempt(to: "reach a relay") { try await client.send(activity, to: inbox, at: site) }
+            ?? false
     }
 
     // MARK: - For local users
@@ -46,6 +56,7 @@ final class RemoteResolver: RemoteFinder {
                 let ids = await microblog.log.attempt(
                     to: "store a remote post", { try await microblog.inbox.store([note]) })
             else { return .silence }
+            resolveReferences(in: note.note, at: site)
             return (ids.first ?? nil).map { .post($0) } ?? .nothing
         case .nothing: return .nothing
         case .silence, .fetch: return .silence
@@ -66,7 +77,9 @@ final class RemoteResolver: RemoteFinder {
         let parent = known?.parent
         let above = parent.flatMap { beginFetch(.above($0), of: $0, at: site) }
         let below = beginFetch(.below(uri), of: uri, at: site)
+        let itself = beginRefresh(ofPost: uri, at: site)
         let both = Task {
+            await itself?.value
             await above?.value
             await below?.value
         }
@@ -96,8 +109,10 @@ final class RemoteResolver: RemoteFinder {
     private func beginRefresh(_ person: RemotePerson, at site: SiteAddress) -> Task<Void, Never>? {
         background.begin("person \(person.id)", at: person.host) { [self] in
             var person = person
-            // Actors that were stored by an earlier release have no outbox.
-            if person.outbox == nil || person.fetched + FederationLimits.profileMilliseconds <= microblog.clock.now {
+            // Actors that were stored by an earlier release lack some of their data.
+            if person.outbox == nil || person.noteSpans == nil
+                || person.fetched + FederationLimits.profileMilliseconds <= microblog.clock.now
+            {
                 let found = await client.find(ActorResolver(refreshing: person, now: microblog.clock.now), at: site)
                 if found.isSilent { return false }
                 if found.isGone {
@@ -107,7 +122,11 @@ final class RemoteResolver: RemoteFinder {
                 await microblog.log.attempt(to: "store a remote user") { try await federation.remember(changed) }
                 person = changed
             }
-            return await fetch(.by(person), at: site)
+            let current = person
+            async let profile: Void = completeProfile(of: current, at: site)
+            let hasAnswered = await fetch(.by(current), at: site)
+            await profile
+            return hasAnswered
         }
     }
 
@@ -118,6 +137,7 @@ final class RemoteResolver: RemoteFinder {
             if !notes.isEmpty {
                 await microblog.log.attempt(to: "store a remote post") { try await microblog.inbox.store(notes) }
             }
+            for note in notes { resolveReferences(in: note.note, at: site) }
             return true
         case .nothing: return true
         case .silence, .fetch: return false

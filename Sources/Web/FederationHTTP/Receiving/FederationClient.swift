@@ -1,3 +1,4 @@
+import RichText
 import Federation
 import HTTPServer
 import Microblog
@@ -37,11 +38,12 @@ final class FederationClient: Sendable {
     /// want the same document, it is fetched once.
     ///
     /// This returns at once if the task is cancelled.
-    func get(_ fetch: Fetch, at site: SiteAddress) async -> FetchResult {
+    /// - Parameter isFresh: whether to ignore a remembered result.
+    func get(_ fetch: Fetch, at site: SiteAddress, isFresh: Bool = false) async -> FetchResult {
         guard let url = OutgoingURL(written: fetch.url) else { return .missing }
         let now = ContinuousClock.now
         let (known, number, task) = state.withLock { state -> (FetchResult?, UInt64, Task<FetchResult, Never>?) in
-            if let known = state.recent[fetch], known.end > now { return (known.result, 0, nil) }
+            if !isFresh, let known = state.recent[fetch], known.end > now { return (known.result, 0, nil) }
             if let running = state.running[fetch] {
                 state.running[fetch]?.callers += 1
                 return (nil, running.number, running.task)
@@ -98,6 +100,9 @@ final class FederationClient: Sendable {
             if reply.status == 401, signer != nil, place.target.contains("?") {
                 (reply, place) = try await get(place, kind, at: site, signer, withQuery: false)
             }
+            if kind == .webFinger, reply.status == 404, let other = await webFingerAddress(insteadOf: url, at: site) {
+                (reply, place) = try await get(other, kind, at: site, nil, withQuery: true)
+            }
             return Self.result(reply, kind, from: place)
         } catch let failure as OutgoingFailure where failure.kind == .refused {
             return .missing
@@ -117,6 +122,27 @@ final class FederationClient: Sendable {
                 let target = withQuery ? url.target : String(url.target.prefix { $0 != "?" })
                 return headers + signer.headers("GET", url, target: target)
             }, if: { [federation = microblog.federation] in !federation.isBlocked(host: $0.host) })
+    }
+
+    /// Some domains have only `host-meta`, which says where their WebFinger is (RFC 6415).
+    private func webFingerAddress(insteadOf url: OutgoingURL, at site: SiteAddress) async -> OutgoingURL? {
+        // The first 404 stands if this fails.
+        guard let resource = url.target.split(separator: "resource=").last,
+            let meta = url.address(of: "/.well-known/host-meta"),
+            let reply = try? await http.get(
+                meta, headers: { _ in [(name: "Accept", value: "application/xrd+xml"), ("User-Agent", site.agent)] },
+                if: { [federation = microblog.federation] in !federation.isBlocked(host: $0.host) }
+            ).reply, reply.status == 200
+        else { return nil }
+        var tokens = HTMLTokenizer(reply.body)
+        while let token = tokens.next() {
+            guard case .tag(let tag) = token, tag.text(of: "rel") == "lrdd", let template = tag.text(of: "template")
+            else { continue }
+            return OutgoingURL(written: template.replacing("{uri}", with: resource)).flatMap {
+                $0.description == url.description ? nil : $0
+            }
+        }
+        return nil
     }
 
     private static func accepted(_ kind: Fetch.Kind) -> String {
@@ -150,6 +176,32 @@ final class FederationClient: Sendable {
             let document = Documents.parse(reply.body)
         else { return .missing }
         return .found(document, url: url.description)
+    }
+
+    /// The beginning of a web page; nil if there is none.
+    func page(at url: String, for site: SiteAddress) async -> [UInt8]? {
+        guard let url = OutgoingURL(written: url) else { return nil }
+        // Links in profiles are often dead, and nobody here can change that.
+        let reply = try? await http.get(
+            url, replyBytes: 1 << 20,
+            headers: { _ in [(name: "Accept", value: "text/html"), ("User-Agent", site.agent)] },
+            if: { [federation = microblog.federation] in $0.host == url.host && !federation.isBlocked(host: $0.host) }
+        ).reply
+        return reply?.status == 200 ? reply?.body : nil
+    }
+
+    /// Sends an activity of the instance actor.
+    /// - Returns: whether the inbox took it.
+    func send(_ activity: JSON, to inbox: String, at site: SiteAddress) async throws -> Bool {
+        guard let url = OutgoingURL(written: inbox), let signer = try await RequestSigner(microblog, site.actor) else {
+            return false
+        }
+        let body = JSON.object([Documents.context]).adding(activity).bytes
+        let headers =
+            [(name: "Content-Type", value: Documents.mediaType), ("User-Agent", site.agent)]
+            + signer.headers("POST", url, body: body)
+        return (200..<300).contains(
+            try await http.send(OutgoingRequest("POST", url, headers: headers, body: body)).status)
     }
 
     // MARK: - Searches

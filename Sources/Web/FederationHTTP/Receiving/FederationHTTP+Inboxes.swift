@@ -81,7 +81,9 @@ extension FederationHTTP {
             do throws(APIError) { try limits.check(.strangeActivity, of: host) } catch {
                 // These types may be exempt: see `limit(of:)`.
                 let type = Documents.parse(request.body)?["type"]?.string
-                guard ["Follow", "Delete", "Undo", "Flag", "Update"].contains(type) else { throw error }
+                guard ["Follow", "Delete", "Undo", "Flag", "Update", "Accept", "Reject"].contains(type) else {
+                    throw error
+                }
             }
         }
         try limits.check(.activity, of: host)
@@ -98,7 +100,8 @@ extension FederationHTTP {
         await withTimeout(Self.longestCheck) { [self] in
             var (inboxRequest, step) = (inboxRequest, step)
             while case .fetch(let fetch) = step, asksThirdInstances || !inboxRequest.isOfThirdInstance(fetch) {
-                step = inboxRequest.resume(await client.get(fetch, at: site), microblog.federation)
+                let isFresh = inboxRequest.needsFreshCopy
+                step = inboxRequest.resume(await client.get(fetch, at: site, isFresh: isFresh), microblog.federation)
             }
             // Otherwise, each forged request in this person's name would cause another fetch.
             if let signer = inboxRequest.refreshed {
@@ -150,12 +153,8 @@ extension FederationHTTP {
             do throws(APIError) { try limits.count(limit(of: activity), of: host) } catch { return .failure(error) }
             await microblog.outbox.hear(from: host)
             guard case .done = await received.apply(activity) else { return .failure(Self.later) }
-            if case .post(let note, answers: nil) = activity.kind, let parent = note.inReplyTo,
-                microblog.federation.isFollowed(microblog.federation.identify(activity.person).name)
-            {
-                finder.complete(above: parent, at: site)
-            }
-            return .success(202)
+            // A relay repeats an activity for which the queue has no room.
+            return finder.complete(activity, at: site) ? .success(202) : .failure(Self.later)
         }
     }
 
@@ -163,7 +162,7 @@ extension FederationHTTP {
     /// are exempt, because many actors of one instance may follow at once. So is the clean-up after a spam wave.
     private func limit(of activity: VerifiedActivity) -> RequestLimits.Kind {
         switch activity.kind {
-        case .follow, .delete, .deleteAccount, .undo, .undoByID, .report, .changeProfile: .activity
+        case .follow, .delete, .deleteAccount, .undo, .undoByID, .report, .changeProfile, .response, .relay: .activity
         default: microblog.federation.isLinked(host: activity.person.host) ? .activity : .strangeActivity
         }
     }

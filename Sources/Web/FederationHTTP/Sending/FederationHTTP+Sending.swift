@@ -18,6 +18,7 @@ extension FederationHTTP {
         let mentions = MentionSearch(microblog: microblog, client: client, limits: limits)
         await withDiscardingTaskGroup { group in
             group.addTask { await mentions.run() }
+            group.addTask { [media] in await media.run() }
             group.addTask { [refusals] in await refusals.run() }
             var problem: FederationProblem?
             while !Task.isCancelled {

@@ -21,7 +21,8 @@ extension Entities {
         let source = EntityCache.AccountSource(
             account: account, people: people(namedBy: account.shownProfile),
             preferences: microblog.accounts.preferences(of: account.name),
-            descriptions: microblog.pictures.descriptions(ofProfile: account))
+            descriptions: microblog.pictures.descriptions(ofProfile: account),
+            emoji: microblog.pictures.emoji(of: account))
         let written = kept.accounts.text(about: account.id.rawValue, at: origin, of: source) {
             lasting(source).writtenMembers
         }
@@ -45,10 +46,13 @@ extension Entities {
         let (profile, preferences) = (account.shownProfile, source.preferences)
         let (avatar, header) = (avatar(of: account), header(of: account))
         // Mentions lead to the account's own spelling: `@Bob` leads to bob.
-        let note = MessageHTML.paragraphs(MessagePart.parts(of: profile.note), origin: origin, people: source.people)
-        let fields: [JSON] = profile.fields.map { field in
-            let value = MessageHTML.line(MessagePart.parts(of: field.value), origin: origin, people: source.people)
-            return ["name": .string(field.name), "value": .string(value), "verified_at": nil]
+        let renderer = TextHTML(origin: origin, people: source.people)
+        let note = renderer.html(of: account.bio)
+        let fields: [JSON] = account.formattedFields.map { name, value, verified in
+            [
+                "name": .string(name), "value": .string(renderer.line(value)),
+                "verified_at": .text(verified.map(Timestamp.precise)),
+            ]
         }
         return [
             "id": .string(account.id.description), "username": .string(account.shortName),
@@ -62,7 +66,8 @@ extension Entities {
             "note": .string(note), "url": .string(url(account)),
             "uri": .string(account.remoteID ?? origin + PagePath.id(ofPerson: account.name)),
             "avatar": .string(avatar),
-            "avatar_static": .string(avatar), "header": .string(header), "header_static": .string(header), "emojis": [],
+            "avatar_static": .string(avatar), "header": .string(header), "header_static": .string(header),
+            "emojis": emoji(source.emoji),
             "avatar_description": .string(source.descriptions.avatar),
             "header_description": .string(source.descriptions.header),
             "show_media": .bool(preferences.showsMedia), "show_media_replies": .bool(preferences.showsMediaInReplies),

@@ -1,3 +1,6 @@
+import MicroblogHTTP
+import Federation
+import RichText
 import HTTPServer
 import Microblog
 import TupleJSON
@@ -11,19 +14,33 @@ extension Entities {
 
     func picture(_ shown: ShownPicture) -> JSON {
         let image = shown.image
-        let original = Self.size(image.width, image.height)
+        let duration: JSON = image.remote?.milliseconds.map { ["duration": .double(Double($0) / 1_000)] } ?? [:]
+        let original = Self.size(image.width, image.height).adding(duration)
+        let preview =
+            shown.small?.address ?? (shown.kind == .image ? shown.address : BlurredPoster.path(shown.blurhash))
         var meta: JSON = [
             "original": original, "small": shown.small.map { Self.size($0.width, $0.height) } ?? original,
         ]
         if let focus = shown.focus { meta = meta.adding(["focus": ["x": .double(focus.x), "y": .double(focus.y)]]) }
         return [
-            "id": .string(image.id.description), "type": "image", "url": .string(origin + shown.address),
-            "preview_url": .string(origin + (shown.small?.address ?? shown.address)),
-            "remote_url": nil, "preview_remote_url": nil, "text_url": nil,
+            "id": .string(image.id.description), "type": .string(shown.kind.rawValue),
+            "url": .string(origin + shown.address),
+            "preview_url": .string(origin + preview), "remote_url": .text(shown.origin), "preview_remote_url": nil,
+            "text_url": nil,
             "meta": meta,
             "description": .text(image.description.isEmpty ? nil : image.description),
             "blurhash": .text(shown.blurhash),
         ]
+    }
+
+    func emoji(_ all: [CustomEmoji]) -> JSON {
+        .array(
+            all.map {
+                [
+                    "shortcode": .string($0.code), "url": .string(origin + $0.url),
+                    "static_url": .string(origin + $0.url), "visible_in_picker": true,
+                ]
+            })
     }
 
     private static func size(_ width: Int, _ height: Int) -> JSON {

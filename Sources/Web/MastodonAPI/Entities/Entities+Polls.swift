@@ -1,3 +1,4 @@
+import RichText
 import Microblog
 import TupleJSON
 import TupleSpace
@@ -5,17 +6,18 @@ import WebBasics
 
 extension Entities {
     /// - Parameter post: the poll's post, whose id is also the id of the poll.
-    func poll(_ results: PollResults, of post: TupleID, by author: Account) -> JSON {
+    func poll(_ results: PollResults, of post: TupleID, by author: Account, emoji: [CustomEmoji] = []) -> JSON {
         let (poll, now) = (results.poll, microblog.clock.now)
         let votes = results.votes(at: now)
         let common: JSON = [
-            "id": .string(post.description), "expires_at": .string(Timestamp.precise(milliseconds: poll.end)),
+            "id": .string(post.description),
+            "expires_at": .text(poll.hasEnd ? Timestamp.precise(milliseconds: poll.end) : nil),
             "expired": .bool(results.isOver(at: now)), "multiple": .bool(poll.isMultiple),
             "votes_count": .count(results.voteCount), "voters_count": .count(results.voters),
             "options": .array(
                 poll.options.enumerated().map { place, title in
                     ["title": .string(title), "votes_count": votes.map { .count($0[place]) } ?? .null]
-                }), "emojis": [],
+                }), "emojis": self.emoji(emoji),
         ]
         guard let reader else { return common }
         // Apps show a form to users who have not voted. Authors cannot vote, so they count as if they had.

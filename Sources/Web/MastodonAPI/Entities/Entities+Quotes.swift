@@ -16,11 +16,12 @@ extension Entities {
         return .object([state, .init("quoted_status_id", isKnown ? .string(quote.post.description) : .null)])
     }
 
-    /// The quote policy of a post, and whether the reader may quote it. Nobody approves quotes by hand here.
+    /// The quote policy of a post, and whether the reader may quote it. Only remote authors approve quotes by hand.
     func quoteApproval(_ view: EntityCache.PostView) -> JSON {
         [
-            "automatic": view.quotePolicy == .nobody ? [] : [.string(view.quotePolicy.rawValue)], "manual": [],
-            "current_user": view.mayQuote ? "automatic" : "denied",
+            "automatic": view.quotePolicy == .nobody ? [] : [.string(view.quotePolicy.rawValue)],
+            "manual": view.manualQuotePolicy == .nobody ? [] : [.string(view.manualQuotePolicy.rawValue)],
+            "current_user": view.mustAskToQuote ? "manual" : view.mayQuote ? "automatic" : "denied",
         ]
     }
 }

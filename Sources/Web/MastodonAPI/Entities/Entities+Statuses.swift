@@ -1,3 +1,4 @@
+import RichText
 import MicroblogHTTP
 import Microblog
 import TupleJSON
@@ -16,6 +17,7 @@ extension Entities {
         if status.isPlain { source.view = .init(post) }
         let written = kept.posts.text(about: status.id.rawValue, at: origin, in: source.view, of: source) {
             let common = common(source)
+                .adding(Self.replyPolicy(post.details.replyPolicy))
             return (source.view.map { common.adding(marks($0)).adding(Self.plain) } ?? common).writtenMembers
         }
         let entity = JSON.object([.init(written: written), .init("account", account(status.account))])
@@ -28,7 +30,7 @@ extension Entities {
     /// It has no `scheduled_at`, because some clients fail if a post has one.
     private func common(_ status: EntityCache.PostSource) -> JSON {
         let post = status.content
-        let parts = MessagePart.parts(of: post.words)
+        let body = post.body
         let details = post.details
         return [
             "id": .string(status.id.description),
@@ -47,8 +49,7 @@ extension Entities {
             "replies_count": .count(post.replies), "reblogs_count": .count(post.boosts),
             "favourites_count": .count(post.favourites), "quotes_count": .count(post.quotes),
             "content": .string(
-                MessageHTML.quoteLink(post, origin: origin)
-                    + MessageHTML.text(of: post, parts, isAnswer: status.isAnswer, origin: origin)),
+                TextHTML.content(of: post, body, isReply: status.isAnswer, origin: origin)),
             "application": post.remote == nil
                 ? ["name": .string(details.application ?? "Starling"), "website": nil] : .null,
             "mentions": .array(
@@ -59,12 +60,19 @@ extension Entities {
                     ]
                 }),
             "tags": .array(
-                MessageHTML.hashtags(of: post, parts).map { ["name": .string($0), "url": .string(tagURL($0))] }),
+                post.hashtags(in: body).map { ["name": .string($0), "url": .string(tagURL($0))] }),
             // A quoted post takes the place of the preview.
-            "card": post.quote == nil ? post.card.map(card) ?? .null : .null, "emojis": [],
+            "card": post.quote == nil ? post.card.map(card) ?? .null : .null, "emojis": emoji(post.emoji),
             // Mastodon does not have these two: the post's topic, and the text in its tuple.
             "topic": .string(post.topic), "message": .string(post.message),
         ]
+    }
+
+    /// A limit on replies, as GoToSocial describes it.
+    private static func replyPolicy(_ policy: QuotePolicy) -> JSON {
+        guard policy != .everybody else { return [:] }
+        let people: JSON = policy == .followers ? ["author", "followers", "mentioned"] : ["author", "mentioned"]
+        return ["interaction_policy": ["can_reply": ["automatic_approval": people, "manual_approval": []]]]
     }
 
     /// The part that depends on what the reader did, and on what they may see.
@@ -94,7 +102,7 @@ extension Entities {
         return [
             "media_attachments": .array(
                 post.remote == nil ? post.details.images.map { image($0, of: author) } : post.pictures.map(picture)),
-            "poll": post.poll.map { poll($0, of: id, by: author) } ?? .null, "reblog": reblog,
+            "poll": post.poll.map { poll($0, of: id, by: author, emoji: post.emoji) } ?? .null, "reblog": reblog,
             "quote": quote, "filtered": filtered(post.filters),
         ]
     }
@@ -124,7 +132,7 @@ extension Entities {
         let words = details.words(of: message)
         let people = microblog.accounts.people(mentionedIn: words)
         return [
-            "content": .string(MessageHTML.paragraphs(words, origin: origin, people: people)),
+            "content": .string(TextHTML(origin: origin, people: people).html(of: details.body(of: words))),
             "spoiler_text": .string(details.warning), "sensitive": .bool(details.isSensitive),
             "created_at": .string(time(since, of: post, written: written)), "account": account(author),
             "poll": poll ?? .null,

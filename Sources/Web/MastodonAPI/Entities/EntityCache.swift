@@ -1,3 +1,4 @@
+import RichText
 import HTTPServer
 import Microblog
 import Synchronization
@@ -14,6 +15,7 @@ final class EntityCache: Sendable {
         var people: [Account]
         var preferences: Preferences
         var descriptions = ProfileDescriptions()
+        var emoji: [CustomEmoji] = []
     }
 
     /// Everything in a post's entity that is the same for everybody who can read the post.
@@ -43,6 +45,8 @@ final class EntityCache: Sendable {
         var isPinned: Bool
         var quotePolicy: QuotePolicy
         var mayQuote: Bool
+        var manualQuotePolicy: QuotePolicy
+        var mustAskToQuote: Bool
 
         init(_ post: PostContent) {
             let parent = post.isParentGone ? nil : post.parent
@@ -50,6 +54,7 @@ final class EntityCache: Sendable {
             (isFavourite, isBoosted, isMuted) = (post.isFavourite, post.isBoosted, post.isMuted)
             (isBookmarked, isPinned) = (post.isBookmarked, post.isPinned)
             (quotePolicy, mayQuote) = (post.quotePolicy, post.mayQuote)
+            (manualQuotePolicy, mustAskToQuote) = (post.manualQuotePolicy, post.mustAskToQuote)
         }
     }
 

@@ -22,6 +22,9 @@ extension MastodonAPI {
             // Moderators get an empty list, too, as in Mastodon. They see the posts on the page.
             if account.standing == .suspended { return call.respond([]) }
             if parameters.flag("pinned") {
+                if account.remote != nil, call.reader != nil, let user = call.user {
+                    await microblog.federation.refresh(account.name, for: user)
+                }
                 let pinned = try await microblog.accounts.pinned(by: account.name, for: call.reader)
                 return call.respond(.array(pinned.filter { page.contains($0.id) }.map(call.entities.status)))
             }

@@ -25,8 +25,8 @@ extension MastodonAPI {
             let text =
                 about.isEmpty
                 ? About.html([description, About.more()])
-                : MessageHTML.paragraphs(
-                    about, origin: call.entities.origin, people: microblog.accounts.people(mentionedIn: about))
+                : TextHTML(origin: call.entities.origin, people: microblog.accounts.people(mentionedIn: about)).html(
+                    ofPlain: about)
             return call.respond([
                 "updated_at": .string(microblog.site.siteChanged.map(Timestamp.precise) ?? About.privacyDate),
                 "content": .string(text),
@@ -39,8 +39,8 @@ extension MastodonAPI {
         on("v1/instance/languages") { $0.respond(PostLanguages.json) }
         on("v1/instance/peers") { $0.respond(.array(microblog.federation.peers.sorted().map { .string($0) })) }
         on("v1/instance/domain_blocks") { $0.respond(publishedServers ?? []) }
-        // Nobody can add any here.
-        on("v1/custom_emojis") { $0.respond([]) }
+
+        on("v1/custom_emojis") { $0.respond($0.entities.emoji(microblog.pictures.emoji)) }
         self.on(&routes, .get, "/api/v1/announcements") { $0.respond([]) }
         on("v1/instance/translation_languages") { $0.respond([:]) }
         on("v1/instance/activity") { call in
@@ -179,7 +179,8 @@ extension MastodonAPI {
                 "max_note_length": .count(Profile.noteLength), "max_display_name_length": .count(Profile.nameLength),
             ],
             "statuses": [
-                "max_characters": .count(PostRules.messageLength.upperBound),
+                "max_characters": .count(microblog.site.current.postLength),
+                "supported_mime_types": ["text/plain", "text/markdown"],
                 "max_media_attachments": .count(BlogLimits.picturesPerPost),
                 "characters_reserved_per_url": .count(PostRules.linkLength),
             ],

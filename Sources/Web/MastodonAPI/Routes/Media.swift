@@ -97,7 +97,7 @@ extension MastodonAPI {
         let headers = Self.headers(tag, found)
         // Compare the tag before opening the file, which may be on another server.
         if context.knows(tag) { return Response(status: .notModified, headers: headers) }
-        return Self.response(try await microblog.pictures.open(found, isSmall: isSmall), headers)
+        return Self.response(try await microblog.pictures.open(found, isSmall: isSmall), headers, context)
     }
 
     /// A picture hardly ever changes, but it may be deleted, or may be visible only to some people. So clients must ask
@@ -111,25 +111,18 @@ extension MastodonAPI {
         ]
     }
 
-    private static func response(_ picture: ServedPicture, _ headers: HTTPFields) -> Response {
+    private static func response(_ picture: ServedPicture, _ headers: HTTPFields, _ context: RequestContext) -> Response
+    {
         var headers = headers
         headers[.contentType] = picture.kind?.rawValue ?? "application/octet-stream"
         // A file that is no image was written directly into the tuplespace. Browsers must not show it under this server's name.
         if picture.kind == nil { headers[.contentDisposition] = "attachment" }
-        return Response(status: .ok, headers: headers, body: body(picture.content))
-    }
-
-    /// Sends the file in pieces, as fast as the client reads it.
-    private static func body(_ content: any OpenBlob) -> ResponseBody {
-        ResponseBody(contentLength: content.byteCount) { writer in
-            var sent = 0
-            while sent < content.byteCount {
-                let piece = try await content.read(at: sent, upTo: 64 << 10)
-                guard !piece.isEmpty else { throw BlobFailure(.damaged, "a picture is shorter than it was") }
-                try await writer.write(ByteBuffer(bytes: piece))
-                sent += piece.count
-            }
-            try await writer.finish(nil)
+        let body = context.fileBody(0..<picture.content.byteCount, inPartsOf: 128 << 10) {
+            [content = picture.content] part in
+            let piece = try await content.read(at: part.lowerBound, upTo: part.count)
+            guard !piece.isEmpty else { throw BlobFailure(.damaged, "a picture is shorter than it was") }
+            return piece
         }
+        return Response(status: .ok, headers: headers, body: body)
     }
 }

@@ -11,7 +11,7 @@ extension MastodonAPI {
     func addNotifications(to routes: inout Routes) {
         addNotificationPolicy(to: &routes)
         addNotificationRequests(to: &routes)
-        on(&routes, .get, "/api/v1/notifications", needs: "read:notifications") { call, user in
+        onPolled(&routes, "/api/v1/notifications", needs: "read:notifications") { call, user in
             let numbers = await microblog.notifications.numbers(of: user.name)
             let selection = try selection(call)
             let found = try await microblog.notifications.notifications(
@@ -79,7 +79,7 @@ extension MastodonAPI {
     // MARK: - Groups
 
     private func addNotificationGroups(to routes: inout Routes) {
-        on(&routes, .get, "/api/v2/notifications", needs: "read:notifications") { call, user in
+        onPolled(&routes, "/api/v2/notifications", needs: "read:notifications") { call, user in
             let accounts = call.parameters["expand_accounts"] ?? "full"
             guard ["full", "partial_avatars"].contains(accounts) else {
                 throw APIError(

@@ -29,11 +29,10 @@ extension MastodonAPI {
             let id = try call.id()
             let message = call.context.origin.withLocalNames(call.parameters["status"] ?? "")
             var details = try await details(call, user)
-            if call.parameters["language"] == nil {
-                // Many clients do not send a language, so keep the old one.
-                details.language = try await microblog.timelines.status(id, for: user.name).original.post.details
-                    .language
-            }
+            // Many clients send neither a language nor a format, so keep the old ones.
+            let old = try await microblog.timelines.status(id, for: user.name).original.post.details
+            if call.parameters["language"] == nil { details.language = old.language }
+            if call.parameters["content_type"] == nil { details.isMarkdown = old.isMarkdown }
             let policy = try Self.quotePolicy(call.parameters)
             try await microblog.posts.edit(id, message, details, as: user)
             if let policy { try await microblog.posts.setQuotePolicy(policy, of: id, as: user) }
@@ -59,6 +58,7 @@ extension MastodonAPI {
             return call.respond([
                 "id": .string(status.id.description), "text": .string(post.words),
                 "spoiler_text": .string(post.details.warning),
+                "content_type": post.details.isMarkdown ? "text/markdown" : "text/plain",
             ])
         }
         on(&routes, .get, "/api/v1/statuses/:id/history") { call in
@@ -170,6 +170,9 @@ extension MastodonAPI {
         details.isSensitive = call.parameters.flag("sensitive")
         details.language = call.parameters["language"].flatMap { $0.isEmpty ? nil : $0 }
         details.poll = try poll(call.parameters)
+        (details.isMarkdown, details.replyPolicy) = (
+            try Self.isMarkdown(call.parameters), try Self.replyPolicy(call.parameters)
+        )
         details.application = user.session.kind == .application ? user.session.application : nil
         let pictures = call.parameters.objects("media_attributes") ?? []
         let named = call.parameters.all("media_ids")
@@ -186,6 +189,29 @@ extension MastodonAPI {
         }
         if !ids.isEmpty { details.images = try await microblog.pictures.images(ids, of: user) }
         return details
+    }
+
+    private static func isMarkdown(_ parameters: Parameters) throws(APIError) -> Bool {
+        let type = parameters["content_type"] ?? ""
+        guard ["", "text/plain", "text/markdown"].contains(type) else {
+            throw APIError.invalid("'content_type' is text/plain or text/markdown, and not '\(type.prefix(32))'")
+        }
+        return type == "text/markdown"
+    }
+
+    /// Reads GoToSocial's `interaction_policy`. Nobody approves replies by hand here.
+    private static func replyPolicy(_ parameters: Parameters) throws(APIError) -> QuotePolicy {
+        let rules = parameters.values.filter { $0.name.hasPrefix("interaction_policy[can_reply]") && !$0.value.isEmpty }
+        let people = rules.filter { $0.name.contains("[automatic_approval]") || $0.name.contains("[always]") }.map(
+            \.value)
+        guard people.count == rules.count,
+            people.allSatisfy(["public", "followers", "mentioned", "author", "me"].contains)
+        else {
+            throw APIError.invalid(
+                "'can_reply' has only 'automatic_approval', with 'public', 'followers', 'mentioned' or 'author'")
+        }
+        return people.isEmpty || people.contains("public")
+            ? .everybody : people.contains("followers") ? .followers : .nobody
     }
 
     /// Makes a repeated request with the same key return the same response, so that nothing is posted twice.

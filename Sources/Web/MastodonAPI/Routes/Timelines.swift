@@ -13,13 +13,11 @@ extension MastodonAPI {
             try await keeping(for: user, call) { try await list($0, .homeInApps, of: user) }
         }
         onKept(&routes, "/api/v1/timelines/public") { call in
-            // Posts from other instances are only on the home timelines of those who follow their authors.
-            if call.parameters.flag("remote") { return call.respond([]) }
-            return try await list(call, .some(try call.conditions))
+
+            try await list(call, .some(try call.conditions))
         }
         onKept(&routes, "/api/v1/timelines/tag/:tag") { call in
-            if call.parameters.flag("remote") { return call.respond([]) }
-            return try await list(call, .some(try call.conditions, topic: call.context.parameter("tag")))
+            try await list(call, .some(try call.conditions, topic: call.context.parameter("tag")))
         }
         on(&routes, .get, "/api/v1/timelines/link") { call in
             let posts = PostSelection.some(microblog.previews.posts(linkingTo: call.parameters["url"] ?? ""))
@@ -87,7 +85,8 @@ extension MastodonAPI.Call {
     /// The conditions for posts in a public list.
     fileprivate var conditions: PostConditions {
         get throws {
-            var conditions = PostConditions()
+            var conditions = PostConditions(
+                from: parameters.flag("remote") ? .remote : parameters.flag("local") ? .local : .any)
             conditions.hasImages = parameters.flag("only_media")
             conditions.anyTopics = parameters.all("any").filter { !$0.isEmpty }
             conditions.allTopics = parameters.all("all").filter { !$0.isEmpty }

@@ -94,7 +94,7 @@ package final class MastodonStreams: Sendable {
                 state.withLock { _ = $0.moving.insert(id) }
                 return
             }
-            // Remote posts are on no public timeline.
+            // Visitors see no remote posts in timelines.
             let wasPublic = readers == nil && microblog.federation.person(author) == nil
             // Do not report the deletion to people who could not see the post. The id would tell them when it was written.
             tell(StreamEvent("delete", word: id.description), listeners) { audience in
@@ -222,13 +222,13 @@ package final class MastodonStreams: Sendable {
     private func isShown(_ id: TupleID, by author: AccountName, to audience: Audience) -> Bool {
         switch audience.stream {
         case .user(let name, _): microblog.timelines.isAtHome(id, by: author, for: name)
-        case .everybody(let onlyMedia):
-            microblog.timelines.isListed(id, for: audience.reader)
+        case .everybody(let origin, let onlyMedia):
+            microblog.timelines.isListed(id, from: origin, for: audience.reader)
                 && (!onlyMedia || microblog.notifications.hasPictures(id))
-        case .hashtag(let tag):
-            microblog.timelines.isUnder(tag, id) && microblog.timelines.isListed(id, for: audience.reader)
+        case .hashtag(let tag, let origin):
+            microblog.timelines.isUnder(tag, id) && microblog.timelines.isListed(id, from: origin, for: audience.reader)
         case .list(let list, let name): microblog.relationships.isOnList(id, by: author, list: list, of: name)
-        case .notifications, .direct, .elsewhere: false
+        case .notifications, .direct: false
         }
     }
 }

@@ -8,10 +8,8 @@ enum StreamName: Hashable, Sendable {
     /// The home timeline, with notifications if the application may read them.
     case user(AccountName, withNotifications: Bool)
     case notifications(AccountName)
-    case everybody(onlyMedia: Bool)
-    /// Posts from other instances. The stream is empty, because these are only on home timelines.
-    case elsewhere
-    case hashtag(String)
+    case everybody(PostConditions.Origin, onlyMedia: Bool)
+    case hashtag(String, PostConditions.Origin)
     /// A user's list of people.
     case list(TupleID, of: AccountName)
     case direct(AccountName)
@@ -21,10 +19,10 @@ enum StreamName: Hashable, Sendable {
     /// - Parameter list: the id of the list, for streams that need one.
     /// - Throws: an error if the name is wrong, or the caller may not read the stream.
     init(_ name: String, tag: String?, list: String?, for call: MastodonAPI.Call) throws {
+        let origin: PostConditions.Origin = name.contains(":local") ? .local : name.contains(":remote") ? .remote : .any
         switch name {
-        case "public", "public:local": self = .everybody(onlyMedia: false)
-        case "public:media", "public:local:media": self = .everybody(onlyMedia: true)
-        case "public:remote", "public:remote:media": self = .elsewhere
+        case "public", "public:local", "public:remote": self = .everybody(origin, onlyMedia: false)
+        case "public:media", "public:local:media", "public:remote:media": self = .everybody(origin, onlyMedia: true)
         case "hashtag", "hashtag:local":
             guard let tag, !tag.isEmpty else {
                 throw APIError(.unprocessableContent, "invalid", "Missing tag name parameter")
@@ -33,7 +31,7 @@ enum StreamName: Hashable, Sendable {
             guard tag.utf8.count <= PostRules.topicBytes else {
                 throw APIError(.unprocessableContent, "invalid", "A tag has at most \(PostRules.topicBytes) bytes")
             }
-            self = .hashtag(tag)
+            self = .hashtag(tag, origin)
         case "list":
             let user = try call.user("read:lists")
             // The text is limited, because leading zeros could make it as long as the client likes.
@@ -65,7 +63,7 @@ enum StreamName: Hashable, Sendable {
     var hasPosts: Bool {
         switch self {
         case .user, .everybody, .hashtag, .list: true
-        case .notifications, .direct, .elsewhere: false
+        case .notifications, .direct: false
         }
     }
 }

@@ -26,7 +26,10 @@ package struct Parameters: Sendable {
     package static func read(_ context: RequestContext, upTo limit: Int = GatewayLimits.formBytes) async throws
         -> Parameters
     {
-        guard ![.get, .head].contains(context.request.method) else { return Parameters(context.query) }
+        // Some apps send the parameters of a GET request as JSON.
+        guard ![.get, .head].contains(context.request.method) || context.mediaType == "application/json" else {
+            return Parameters(context.query)
+        }
         return try Parameters(context, body: try await context.body(upTo: limit))
     }
 

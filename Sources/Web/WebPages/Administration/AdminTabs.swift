@@ -11,6 +11,8 @@ enum AdminPage: String, CaseIterable {
     case log = "/admin/log"
     case site = "/admin/site"
     case federation = "/admin/federation"
+    case relays = "/admin/relays"
+    case emoji = "/admin/emoji"
     case storage = "/admin/storage"
     case queues = "/admin/queues"
     case backups = "/admin/backups"
@@ -25,6 +27,8 @@ enum AdminPage: String, CaseIterable {
         case .log: say("Activity log")
         case .site: say("About this place")
         case .federation: say("Federation")
+        case .relays: say("Relays")
+        case .emoji: say("Emoji")
         case .storage: say("Storage")
         case .queues: say("Queues")
         case .backups: say("Backups")

@@ -6,6 +6,9 @@ import WebBasics
 
 /// The view for `federation.mustache`.
 struct FederationView: FramedView {
+    /// The largest holders of remote posts that stay for good; nil if there are none.
+    var holders: String?
+
     struct Silent: Sendable {
         var host: String
         var since: String

@@ -28,7 +28,8 @@ extension WebPages {
             let members = await cluster.snapshot().members.map(\.name)
             // Only the first form has this choice.
             try await microblog.federationAdmin.turnOn(
-                by: user, among: members, isOnlyForAllowed: form["allowed"].map { $0 == "yes" })
+                by: user, among: members, isOnlyForAllowed: form["allowed"].map { $0 == "yes" },
+                accountDomain: form["domain"].flatMap { $0.trimmed.isEmpty ? nil : $0.trimmed })
             return say("Federation is on. Other instances can find people here within a minute.")
         }
         on("off") { user, _, say in
@@ -87,10 +88,12 @@ extension WebPages {
         let list = service.rules(like: sought, after: query["after"] ?? "", limit: Self.rulesPerPage)
         var edited: HostRule?
         if let host = query["rule"] { edited = try await service.rule(for: host)?.rule }
-        let view = FederationView(
+        var view = FederationView(
             frame: await frame(say("Federation"), at: AdminPage.federation.rawValue, viewer),
             tabs: adminTabs(.federation, viewer), token: viewer.formToken, problem: outcome.problem,
             overview, list, like: sought, edited: edited, now: microblog.clock.now, say)
+        let holders = service.quotaHolders.map { "\($0.name) (\(say.number(($0.bytes + 999) / 1_000)) kB)" }
+        view.holders = holders.isEmpty ? nil : holders.joined(separator: ", ")
         return page(view, template: "federation", status: outcome.status)
     }
 

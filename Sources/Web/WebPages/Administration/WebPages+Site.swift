@@ -11,7 +11,9 @@ extension WebPages {
         onPage(&routes, "/admin/site", needs: .admin) { await sitePage($1, $2, .none) }
         routes.on(.post, "/admin/site") { context in
             try await answer(context, needs: .admin, showing: sitePage) { user, form in
-                try await microblog.site.setSite(Self.site(form), by: user)
+                var site = Self.site(form)
+                site.postLength = form["length"].map { Int($0.trimmed) ?? 0 } ?? microblog.site.current.postLength
+                try await microblog.site.setSite(site, by: user)
                 // Forms of earlier versions have no such field.
                 let previews = form["previews"].map { $0 == "on" } ?? microblog.previews.isOn
                 if previews != microblog.previews.isOn { try await microblog.previews.turn(on: previews, by: user) }
@@ -71,4 +73,6 @@ struct SiteView: FramedView {
     let nameLimit = Site.nameLength
     let descriptionLimit = Site.descriptionLength
     let contactLimit = Site.contactLength
+    let leastLength = Site.postLengths.lowerBound
+    let greatestLength = Site.postLengths.upperBound
 }

@@ -123,7 +123,9 @@ extension PersonView {
     mutating func show(elsewhere account: Account, to viewer: Viewer) {
         guard let page = account.remotePage else { return }
         header = account.remoteHeader
-        figures = [.init(text: viewer.say("Open the original page"), url: page)]
+        // This site has only parts of the lists, and knows their sizes only after a survey.
+        figures = account.remote?.survey == nil ? [] : figures.map { .init(text: $0.text, url: page) }
+        figures.append(.init(text: viewer.say("Open the original page"), url: page))
         guard !viewer.isFederated else { return }
         relations.removeAll { $0.action.hasSuffix("/follow") && !$0.isSet }
         messageURL = nil

@@ -1,3 +1,4 @@
+import RichText
 import ClusterStatus
 import HTTPServer
 import MicroblogHTTP
@@ -80,8 +81,8 @@ struct Feed: Sendable {
 
     func html(of status: Status) -> String {
         let post = status.original.post
-        let parts = MessagePart.parts(of: String(post.message.prefix(GatewayLimits.shownCharacters)))
-        let text = MessageHTML.paragraphs(parts, origin: origin, people: post.mentioned)
+        let body = post.details.body(of: post.message).shortened(toBytes: PostRules.messageBytes)
+        let text = TextHTML(origin: origin, people: post.mentioned).html(of: body)
             .replacing("<p>", with: "<p dir=\"auto\"\(Self.language(of: status, "lang"))>")
         // Feed readers would show sensitive pictures at once, too.
         let pictures = post.details.isSensitive ? [] : post.pictures

@@ -24,6 +24,7 @@ struct Viewer: Sendable {
     var writtenLanguage: String?
     /// The default quote policy of the viewer's posts.
     var quotePolicy = QuotePolicy.everybody
+    var postLength = Site.postLengths.lowerBound
     /// Whether this site exchanges posts with other instances.
     var isFederated = false
     /// Whether the viewer approves each follower. Then posts for followers also go to other instances.
@@ -61,7 +62,8 @@ extension WebPages {
             user: user, hasAccounts: hasAccounts, formToken: try await sessions.formToken(user),
             pictureTypes: pictureTypes, pictureFormats: pictureFormats,
             visibility: preferences.visibility, writtenLanguage: preferences.language,
-            quotePolicy: preferences.quotePolicy, isFederated: isFederated,
+            quotePolicy: preferences.quotePolicy, postLength: microblog.site.current.postLength,
+            isFederated: isFederated,
             approvesFollowers: preferences.approvesFollowers, say: say,
             notice: try await notice(context, for: user),
             renewedCookie: await sessions.renewedCookie(of: user, context))

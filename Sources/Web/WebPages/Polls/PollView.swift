@@ -1,3 +1,4 @@
+import RichText
 import HTTPServer
 import MicroblogHTTP
 import Localization
@@ -11,11 +12,16 @@ struct PollView {
     private let results: PollResults
     /// The language of the options.
     private let language: String?
+    private let emoji: [CustomEmoji]
     private let now: UInt64
     private let say: Language
     private let form: (action: String, token: String, back: String)?
 
-    init(_ results: PollResults, of post: TupleID, language: String?, now: UInt64, back: String, viewer: Viewer) {
+    init(
+        _ results: PollResults, of post: TupleID, language: String?, emoji: [CustomEmoji], now: UInt64, back: String,
+        viewer: Viewer
+    ) {
+        self.emoji = emoji
         (self.results, self.language, self.now, say) = (
             results, language == viewer.say.code ? nil : language, now, viewer.say
         )
@@ -64,7 +70,8 @@ struct PollView {
     private var figures: String {
         let isSecret = results.votes(at: now) == nil
         let parts = [
-            text(say("\(results.voters) voters")), end, isSecret ? text(say("results are shown at the end")) : nil,
+            text(say("\(results.voters) voters")), results.poll.hasEnd ? end : nil,
+            isSecret ? text(say("results are shown at the end")) : nil,
         ]
         return parts.compactMap { $0 }.joined(separator: " · ")
     }
@@ -84,7 +91,9 @@ struct PollView {
 
     private func text(_ text: String) -> String { MessageHTML.escape(text) }
 
-    private func name(_ option: String) -> String { "<bdi\(attribute(language ?? ""))>\(text(option))</bdi>" }
+    private func name(_ option: String) -> String {
+        "<bdi\(attribute(language ?? ""))>\(HTMLRenderer.html(of: option, with: emoji))</bdi>"
+    }
 
     /// The language of a part, if the options are in another one than the page.
     private func attribute(_ code: String) -> String { language == nil ? "" : " lang=\"\(text(code))\"" }

@@ -64,7 +64,10 @@ struct PostFormView: Sendable {
     let keepsPrivatePosts: Bool
     /// Whether the form says that direct posts can go to other instances.
     var sendsDirectPosts: Bool
-    var messageLimit = PostRules.messageLength.upperBound
+    var messageLimit: Int
+    let warningLimit = BlogLimits.warningLength
+    var isMarkdown = false
+    var replyPolicies: [Choice]
 
     /// The session's token. It is empty if anybody may write under any name.
     var token = ""
@@ -86,6 +89,7 @@ struct PostFormView: Sendable {
         keepsPrivatePosts = viewer.isFederated && viewer.user != nil && !viewer.approvesFollowers
         sendsDirectPosts = viewer.isFederated && viewer.user != nil
         token = viewer.formToken
+        (messageLimit, replyPolicies) = (viewer.postLength, QuotePolicy.everybody.replyChoices(viewer.say))
         asksForName = viewer.choosesName
         user = viewer.user?.name.text ?? ""
         key = Self.newKey()
@@ -93,6 +97,16 @@ struct PostFormView: Sendable {
         audiences = Visibility.choices(chosen: viewer.visibility, viewer.say)
         languages = PostLanguage.options(chosen: viewer.writtenLanguage ?? viewer.say.code)
         quotePolicies = QuotePolicy.choices(chosen: viewer.quotePolicy, viewer.say)
+    }
+}
+
+extension QuotePolicy {
+    /// The options for who may reply, with this one chosen.
+    func replyChoices(_ say: Language) -> [Choice] {
+        zip(Self.allCases, [say("Everybody"), say("Followers and mentioned people"), say("Mentioned people only")]).map
+        {
+            Choice(value: $0.rawValue, label: $1, isChosen: $0 == self)
+        }
     }
 }
 

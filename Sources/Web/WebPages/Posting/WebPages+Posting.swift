@@ -26,6 +26,8 @@ extension WebPages {
         /// The same post, if the user may quote it.
         var quoted: Status?
         var quotePolicy: QuotePolicy
+        var replyPolicy: QuotePolicy
+        var isMarkdown: Bool
         /// The field with the recipients of a private message; nil for other posts.
         var to: String?
         /// The recipients who have an account.
@@ -94,7 +96,7 @@ extension WebPages {
         let isBlank = entered.message.allSatisfy(\.isWhitespace)
         let hasWords = !isBlank || entered.pictures.isEmpty && entered.quoted == nil
         let text = isBlank ? entered.message : entered.text
-        let problems = PostRules.problems(user: entered.user, topic: topic, message: text)
+        let problems = PostRules.problems(user: entered.user, topic: topic, message: text, limit: viewer.postLength)
             .filter { hasWords || $0.field != .message }
         guard problems.isEmpty, pictureProblems.isEmpty, recipientProblems.isEmpty else {
             return await refused(entered, problems, pictures: pictureProblems, others: recipientProblems, viewer)
@@ -176,6 +178,7 @@ extension WebPages {
             draft.visibility = entered.visibility
             draft.quoted = entered.quoted.map(origin.address)
             draft.quotePolicy = entered.quotePolicy
+            (draft.details.replyPolicy, draft.details.isMarkdown) = (entered.replyPolicy, entered.isMarkdown)
             draft.details.warning = entered.warning
             draft.details.images = entered.pictures.map(\.image)
             let preferences = microblog.accounts.preferences(of: user.name)
@@ -200,7 +203,9 @@ extension WebPages {
             visibility: Visibility(rawValue: value("visibility")) ?? viewer.visibility,
             language: value("language").isEmpty ? nil : value("language"),
             quotes: UInt64(value("quote")).map(TupleID.init),
-            quotePolicy: QuotePolicy(rawValue: value("quotable")) ?? viewer.quotePolicy, to: form["to"],
+            quotePolicy: QuotePolicy(rawValue: value("quotable")) ?? viewer.quotePolicy,
+            replyPolicy: QuotePolicy(rawValue: value("replies")) ?? .everybody, isMarkdown: value("markdown") == "yes",
+            to: form["to"],
             descriptions: descriptions(form), poll: PollDraft(form))
     }
 
@@ -353,6 +358,7 @@ extension WebPages {
         form.quoted =
             entered.quoted.map { quotedView($0, viewer) }
             ?? entered.quotes.map { QuotedView(id: $0.description, html: "") }
+        (form.replyPolicies, form.isMarkdown) = (entered.replyPolicy.replyChoices(viewer.say), entered.isMarkdown)
         form.quotePolicies = QuotePolicy.choices(chosen: entered.quotePolicy, viewer.say)
         form.poll = PollFormView(entered.poll, viewer.say)
         form.pictures = entered.pictures.map { $0.view(viewer.say) }

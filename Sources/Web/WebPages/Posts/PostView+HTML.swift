@@ -1,3 +1,4 @@
+import RichText
 import HTTPServer
 import MicroblogHTTP
 import Localization
@@ -13,7 +14,7 @@ extension PostView {
         html += context
         html += Self.anchor(author.url, "face", faceHTML, more: " tabindex=\"-1\" aria-hidden=\"true\"")
         html +=
-            "<header><div class=\"by\"><h2 id=\"by-\(id)\">" + Self.anchor(author.url, "user", Self.name(author.name))
+            "<header><div class=\"by\"><h2 id=\"by-\(id)\">" + Self.anchor(author.url, "user", nameHTML)
             + "</h2>"
         let kind = user.contains("@") ? "name elsewhere" : "name"
         if author.name != user { html += " <bdi class=\"\(kind)\">@\(text(user))</bdi>" }
@@ -24,16 +25,20 @@ extension PostView {
         if let audience { html += " <span class=\"audience\">\(Self.icon(audienceIcon))\(text(audience))</span>" }
         html += "</header>\n<div class=\"content\"\(language.map { " lang=\"\(text($0))\"" } ?? "")>"
         if let filtered { html += "<details class=\"warned\"><summary\(pageLanguage)>\(text(filtered))</summary>" }
-        if let warning { html += "<details class=\"warned\"><summary><bdi>\(text(warning))</bdi></summary>" }
-        let kinds = (isVerbatim ? " verbatim" : "") + (isTall ? " tall" : "")
-        if !messageHTML.isEmpty { html += "<p class=\"message\(kinds)\" dir=\"auto\">\(messageHTML)</p>\n" }
+        if let warning {
+            html +=
+                "<details class=\"warned\"><summary><bdi>\(HTMLRenderer.html(of: warning, with: emoji))</bdi></summary>"
+        }
+        html += message
         if isTall { html += "<p class=\"quiet\"\(pageLanguage)><a href=\"\(path)\">\(text(say("Read on")))</a></p>" }
         if isShortened {
             html +=
                 "<p class=\"quiet\"\(pageLanguage)>\(text(say("This post is too long to show in full.")))</p>"
         }
-        html += cardHTML + (poll ?? "") + gallery + quote + (warning == nil ? "" : "</details>")
-        if let notice { html += "<p class=\"quiet\"\(pageLanguage)>\(text(notice))</p>" }
+        html += cardHTML + (poll ?? "") + gallery + quote + hashtagsHTML + (warning == nil ? "" : "</details>")
+        for case let notice? in [notice, replyNotice] {
+            html += "<p class=\"quiet\"\(pageLanguage)>\(text(notice))</p>"
+        }
         if let topic {
             let label = "<span class=\"unseen\"\(pageLanguage)>\(text(say("Topic:"))) </span>"
             html += "<p class=\"about\">\(label)\(Self.anchor(topic.url, "topic", Self.name(topic.name)))</p>"
@@ -47,10 +52,25 @@ extension PostView {
         return html + buttons + "</article>"
     }
 
+    var message: String {
+        let (element, kinds) = (hasBlocks ? "div" : "p", (isVerbatim ? " verbatim" : "") + (isTall ? " tall" : ""))
+        return messageHTML.isEmpty
+            ? "" : "<\(element) class=\"message\(kinds)\" dir=\"auto\">\(messageHTML)</\(element)>\n"
+    }
+
+    private var hashtagsHTML: String {
+        hashtags.isEmpty ? "" : "<p class=\"quiet\">\(hashtags.map(TextHTML().hashtag).joined(separator: " "))</p>"
+    }
+
+    private var replyNotice: String? {
+        if awaitsApproval { return say("This reply is waiting for approval.") }
+        return isMain && !mayReply ? say("The author has limited who can reply to this post.") : nil
+    }
+
     var isMain: Bool { if case .own = place { true } else { false } }
 
     /// An attribute for the page's own words within a post that is in another language.
-    private var pageLanguage: String { language == nil || language == say.code ? "" : " lang=\"\(say.code)\"" }
+    var pageLanguage: String { language == nil || language == say.code ? "" : " lang=\"\(say.code)\"" }
 
     private var linkToOriginal: String? {
         let label = MessageHTML.escape(say("Open the original"))
@@ -87,21 +107,6 @@ extension PostView {
 
     private static func filled(_ sentence: String, _ html: String) -> String {
         MessageHTML.escape(sentence).replacing(hole, with: html)
-    }
-
-    // MARK: - Pictures
-
-    var gallery: String {
-        guard !pictures.isEmpty else { return "" }
-        let shown = pictures.map { picture in
-            let description = MessageHTML.escape(picture.description ?? say("Picture without a description"))
-            return
-                "<a class=\"picture\(picture.isAnimated ? " animated" : "")\" href=\"\(picture.url)\"><img src=\"\(picture.smallURL)\" alt=\"\(description)\"\(picture.description == nil ? pageLanguage : "") width=\"\(picture.width)\" height=\"\(picture.height)\" loading=\"lazy\"></a>"
-        }
-        let html = "<div class=\"pictures of-\(pictures.count)\">\(shown.joined())</div>\n"
-        guard coversPictures else { return html }
-        return
-            "<details class=\"warned\"><summary\(pageLanguage)>\(MessageHTML.escape(say("\(pictures.count) sensitive pictures")))</summary>\(html)</details>"
     }
 
     // MARK: - Below the post

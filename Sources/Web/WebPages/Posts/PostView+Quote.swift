@@ -39,6 +39,7 @@ extension PostView {
         }
         switch quote.state {
         case .revoked, .rejected: return note(say("The author of the quoted post has withdrawn it."))
+        case .pending: return link(say("The author of the quoted post has not approved this quote yet."))
         case .deleted: return note(say("The quoted post has been deleted."))
         case .unauthorized: return note(say("You cannot read the quoted post."))
         case .blockedAccount: return note(say("You block the author of the quoted post."))
@@ -55,7 +56,7 @@ extension PostView {
 
     /// The post as a card within the one that quotes it.
     private var quotedHTML: String {
-        let name = Self.anchor(author.url, "user name", Self.name(author.name))
+        let name = Self.anchor(author.url, "user name", nameHTML)
         let time = "<time datetime=\"\(iso)\" title=\"\(readable)\">\(relative)</time>"
         var html =
             "<blockquote class=\"quoted\"><p class=\"by\">\(faceHTML)\(name)<a class=\"when\" href=\"\(path)\">\(time)</a></p>"
@@ -64,10 +65,7 @@ extension PostView {
         if !cover.isEmpty {
             html += "<details class=\"warned\"><summary><bdi>\(MessageHTML.escape(cover))</bdi></summary>"
         }
-        if !messageHTML.isEmpty {
-            html +=
-                "<p class=\"message\(isVerbatim ? " verbatim" : "")\(isTall ? " tall" : "")\" dir=\"auto\">\(messageHTML)</p>"
-        }
+        html += message
         // People vote on the post's own page.
         if poll != nil {
             let label = MessageHTML.escape(say("Poll"))

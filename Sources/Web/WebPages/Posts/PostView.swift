@@ -1,3 +1,5 @@
+import Federation
+import RichText
 import HTTPServer
 import MicroblogHTTP
 import Localization
@@ -21,12 +23,16 @@ struct PostView: Sendable {
         var height: String
         /// Whether the picture is animated. The small version does not show that.
         var isAnimated: Bool
+        var kind: MediaKind
+        /// The address of a remote file on its own instance.
+        var origin: String?
 
         init(_ shown: ShownPicture) {
             (url, smallURL) = (shown.address, shown.small?.address ?? shown.address)
             description = shown.image.description.isEmpty ? nil : shown.image.description
             (width, height) = (String(shown.image.width), String(shown.image.height))
-            isAnimated = shown.isAnimated
+            (isAnimated, kind, origin) = (shown.isAnimated, shown.kind, shown.origin)
+            if kind != .image, shown.small == nil { smallURL = BlurredPoster.path(shown.blurhash) }
         }
     }
 
@@ -56,6 +62,13 @@ struct PostView: Sendable {
         case thread(depth: Int)
         /// The page is about this post.
         case own
+
+        fileprivate var folds: Bool {
+            switch self {
+            case .list, .answered: true
+            case .thread, .own: false
+            }
+        }
     }
 
     var id: String
@@ -70,6 +83,13 @@ struct PostView: Sendable {
     /// Nil if the post has no topic, or if its text names the topic.
     var topic: Link?
     var messageHTML: String
+    /// Whether the message has quotations or lists, which no paragraph may contain.
+    var hasBlocks: Bool
+    /// The hashtags of a remote post that are not in its text.
+    var hashtags: [String] = []
+    var emoji: [CustomEmoji]
+    var nameHTML: String
+    var mayReply: Bool
     var isVerbatim: Bool
     var isShortened: Bool
     /// Whether the post is so long that lists fold it.
@@ -93,6 +113,7 @@ struct PostView: Sendable {
     var coversPictures: Bool
     /// Says who does not get the post.
     var notice: String?
+    var awaitsApproval: Bool
     /// The poll as HTML.
     var poll: String?
     /// The quoted post as HTML.
@@ -141,7 +162,9 @@ struct PostView: Sendable {
     ) {
         let (id, account, post) = status.original
         let (words, say) = (post.words, viewer.say)
-        let shown = words.prefix(GatewayLimits.shownCharacters)
+        let whole = post.details.body(of: words)
+        let body = whole.shortened(toBytes: place.folds ? GatewayLimits.listedBytes : GatewayLimits.shownBytes)
+        let shown = body.text
         self.id = id.description
         (self.place, self.say, self.back) = (place, say, back)
         path = PagePath.post(id, by: account.name)
@@ -152,13 +175,21 @@ struct PostView: Sendable {
         let isNamed =
             [Post.noTopic, ""].contains(post.topic) || words.lowercased().contains("#\(post.topic.lowercased())")
         topic = isNamed ? nil : Link(name: String(post.topic.prefix(64)), url: PagePath.topic(post.topic))
-        messageHTML = MessageHTML.render(String(shown), people: post.mentioned)
-        isVerbatim = MessageHTML.isVerbatim(String(shown))
-        isShortened = shown.endIndex < words.endIndex
+        messageHTML = TextHTML(people: post.mentioned).html(of: body, emoji: post.emoji, showsQuote: post.quote != nil)
+        (hasBlocks, emoji, mayReply) = (body.hasBlocks, post.emoji, post.mayReply)
+        nameHTML =
+            "<bdi>\(HTMLRenderer.html(of: author.name, with: post.remote == nil ? post.emoji : account.remoteEmoji))</bdi>"
+        isVerbatim = !body.hasBlocks && MessageHTML.isVerbatim(shown)
+        isShortened = words.utf8.count > GatewayLimits.shownBytes
+        if post.remote != nil {
+            let named = Set((whole.hashtags + [post.topic]).map(Spelling.key))
+            hashtags = post.hashtags(in: whole).filter { !named.contains(Spelling.key($0)) }
+        }
+        awaitsApproval = post.awaitsApproval
         let lines = shown.utf8.count { $0 == UInt8(ascii: "\n") }
         isTall =
             switch place {
-            case .list: lines > 24 || shown.utf8.count > 4_000
+            case .list: lines > 24 || shown.utf8.count > 4_000 || shown.utf8.count > 800 && shown.count > 800
             case .answered: lines > 3 || shown.count > 300
             case .thread, .own: false
             }
@@ -181,7 +212,9 @@ struct PostView: Sendable {
         let isBlurred = filters.flatMap { status.filter(.blur, in: $0) } != nil
         coversPictures = (post.details.isSensitive || isBlurred) && warning == nil && !pictures.isEmpty
         poll = post.poll.map {
-            PollView($0, of: id, language: post.details.language, now: now, back: back, viewer: viewer).html
+            PollView(
+                $0, of: id, language: post.details.language, emoji: post.emoji, now: now, back: back, viewer: viewer
+            ).html
         }
         let hasCard = pictures.isEmpty && post.quote == nil
         (card, awaitsCard) = (hasCard ? post.card : nil, hasCard && post.awaitsCard)

@@ -1,3 +1,4 @@
+import RichText
 import HTTPServer
 import MicroblogHTTP
 import HTTPTypes
@@ -108,7 +109,8 @@ extension WebPages {
                     readable: Timestamp.readable(milliseconds: since),
                     relative: say.time(since, now: clock.now),
                     warning: Self.warning(of: details, say), language: details.language,
-                    html: withLinks(String(words.prefix(GatewayLimits.shownCharacters))),
+                    html: TextHTML(people: microblog.accounts.people(mentionedIn: words)).html(
+                        of: details.body(of: words).shortened(toBytes: GatewayLimits.shownBytes)),
                     pictures: details.images.map {
                         PostView.Picture(
                             microblog.pictures.shown($0, of: author.name, in: status.original.id, for: reader))

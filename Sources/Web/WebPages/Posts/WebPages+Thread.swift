@@ -90,8 +90,9 @@ extension WebPages {
         return "<p class=\"pager\"><a href=\"\(view.path)\">\(label)<span class=\"unseen\"> – \(name)</span></a></p>"
     }
 
-    /// The form for a reply, or nil if the viewer is not signed in.
+    /// The form for a reply, or nil if the viewer is not signed in or may not reply.
     private func answerForm(to status: Status, back: String, _ viewer: Viewer) -> PostFormView? {
+        guard status.original.post.mayReply else { return nil }
         guard let user = viewer.user else { return nil }
         let (id, author, post) = status.original
         let mayPost = microblog.site.rights(of: post.topic, for: user.name)?.mayPost(user) ?? true

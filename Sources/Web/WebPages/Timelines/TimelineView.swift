@@ -6,7 +6,12 @@ struct TimelineView: FramedView {
         var isCurrent: Bool
     }
 
+    struct Scopes: Sendable {
+        var tabs: [PageTab]
+    }
+
     var frame: Frame
+    var scopes: Scopes?
     var heading: String
     var subheading: String?
     var emptyText: String

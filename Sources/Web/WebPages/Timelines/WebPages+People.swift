@@ -1,3 +1,4 @@
+import RichText
 import HTTPServer
 import MicroblogHTTP
 import HTTPTypes
@@ -10,8 +11,9 @@ import WebBasics
 /// The head of a person's page, with the buttons for its reader.
 struct PersonView: Sendable {
     struct Field: Sendable {
-        var name: String
+        var nameHTML: String
         var html: String
+        var isVerified: Bool
     }
 
     /// A number with its label, and the address of the page that lists these items.
@@ -20,7 +22,7 @@ struct PersonView: Sendable {
         var url: String
     }
 
-    var name: String
+    var nameHTML: String
     var user: String
     var face: String
     /// Nil if the person has chosen none.
@@ -157,12 +159,21 @@ extension WebPages {
             }
         }
         let profile = account.shownProfile
+        let emoji = microblog.pictures.emoji(of: account)
+        func html(_ text: FormattedText) -> String {
+            TextHTML(people: microblog.accounts.people(mentionedIn: text.text)).html(of: text, emoji: emoji)
+        }
         var person = PersonView(
-            name: account.displayName ?? account.handle.text, user: shownName(of: account, to: viewer),
+            nameHTML: HTMLRenderer.html(of: account.displayName ?? account.handle.text, with: emoji),
+            user: shownName(of: account, to: viewer),
             face: Avatar.url(of: account, isLarge: true), header: profile.header.map { "/media/\($0)" },
             role: isSuspended ? say("suspended") : account.role == .user ? nil : ActivityWords.role(account.role, say),
-            noteHTML: profile.note.isEmpty ? nil : withLinks(profile.note),
-            fields: profile.fields.map { .init(name: $0.name, html: withLinks($0.value)) },
+            noteHTML: profile.note.isEmpty ? nil : html(account.bio),
+            fields: account.formattedFields.map {
+                .init(
+                    nameHTML: HTMLRenderer.html(of: $0.name, with: emoji), html: html($0.value),
+                    isVerified: $0.verified != nil)
+            },
             hasFields: !profile.fields.isEmpty, editURL: viewer.user?.name == name ? "/account" : nil,
             figures: isSuspended ? [] : figures,
             tabs: tabs(of: name, on: tab).map {

@@ -106,7 +106,9 @@ extension WebPages {
         view.form = form(timeline, isNewest: page.isNewest, path: words.path, topics: view.topics, viewer: viewer)
         var (statuses, pinned) = (page.statuses, [Status]())
         switch timeline {
-        case .everyone: if viewer.user == nil, page.isNewest { view.welcome = try await welcome(viewer) }
+        case .everyone:
+            view.scopes = Self.scopes(at: "/", viewer)
+            if viewer.user == nil, page.isNewest { view.welcome = try await welcome(viewer) }
         case .user(let name):
             view.person = person(name, tab, back: back, viewer)
             if page.isNewest, tab == .posts {
@@ -197,7 +199,7 @@ extension WebPages {
     }
 }
 
-private struct TimelinePage {
+struct TimelinePage {
     var statuses: [Status]
     var isNewest: Bool
     var hasOlder: Bool

@@ -53,9 +53,12 @@ struct IncomingDocumentTests {
     @Test("articles have a title, polls options, and their summaries hide nothing")
     func otherTypes() throws {
         let article = try note(
-            #"{"id":"https://b.example/1","type":"Article","name":"A <b>title</b>","summary":"short","content":"<p>long</p>","to":["Public"]}"#
+            #"{"id":"https://b.example/1","type":"Article","name":"A <b>title</b>","summary":"In a nutshell","content":"<p>long</p>","to":["Public"]}"#
         )
-        #expect(article.message == "A title\n\nlong" && article.warning.isEmpty)
+        // A name is plain text.
+        #expect(
+            article.message == "A <b>title</b>\n\nhttps://b.example/1\n\nIn a nutshell\n\nlong"
+                && article.warning.isEmpty)
         let poll = try note(
             #"{"id":"https://b.example/2","type":"Question","content":"<p>Tea?</p>","oneOf":[{"type":"Note","name":"yes"},{"type":"Note","name":"no"}]}"#,
             #","cc":["https://b.example/bea/followers"]"#)
@@ -64,15 +67,6 @@ struct IncomingDocumentTests {
             #"{"id":"https://b.example/3","type":"Note","content":"x","attachment":[{"type":"Link","href":"https://c.example"},"https://c.example"]}"#
         )
         #expect(link.attachments.isEmpty && link.audience == nil)
-    }
-
-    @Test("a message that is too long ends with its address")
-    func long() throws {
-        var note = try note(#"{"id":"https://b.example/1","type":"Note","content":"x"}"#)
-        #expect(note.message(upTo: 100) == "x")
-        note.message = String(repeating: "ä", count: 100)
-        let short = note.message(upTo: 100)
-        #expect(short.hasSuffix("ä…\n\nhttps://b.example/1") && (98...100).contains(short.utf8.count))
     }
 
     @Test("documents that are too large, too deep or no objects are refused")
@@ -181,7 +175,8 @@ struct IncomingDocumentTests {
             ))
         let bytes = bea.fields.reduce(0) { $0 + "\($1)".utf8.count }
         #expect(bytes < FederationLimits.personBytes * 3 / 2 && bea.displayName.utf8.count <= 200)
-        #expect(try person(#""inbox":"https://b.example/i","publicKey":{"publicKeyPem":"\#(long)\#(long)"}"#) == nil)
+        let key = String(repeating: "k", count: FederationLimits.personBytes)
+        #expect(try person(#""inbox":"https://b.example/i","publicKey":{"publicKeyPem":"\#(key)"}"#) == nil)
     }
 
     @Test(

@@ -1,3 +1,4 @@
+import RichText
 import Testing
 import TupleJSON
 
@@ -148,7 +149,8 @@ struct OutgoingDocumentTests {
         let read = try #require(RemotePerson(document, name: "ada@a.example", fetched: 3))
         #expect(read.displayName == "Ada" && read.note == "Hi & hello" && read.key == "PEM" && read.isBot)
         #expect(read.keyID == "https://a.example/users/ada#main-key" && read.sharedInbox == "https://a.example/inbox")
-        #expect(read.properties == [.init(name: "Site", value: "https://ada.example")])
+        #expect(read.properties.map(\.name) == ["Site"])
+        #expect(read.properties.first?.verifiableLink == "https://ada.example")
         #expect(read.avatar == "https://a.example/media/5" && read.inbox == "https://a.example/users/ada/inbox")
         #expect(!read.approvesFollowers && read.aliases.isEmpty && read.successor == nil)
         #expect(read.outbox == "https://a.example/users/ada/outbox" && document["alsoKnownAs"] == nil)

@@ -1,3 +1,4 @@
+import RichText
 import TupleJSON
 import TupleSpace
 

@@ -79,12 +79,12 @@ struct FederatedMicroblog {
     /// A note as another instance sends it.
     static func note(
         _ text: String, id: String = "https://b.example/p/1", to: [String] = ["as:Public"], updated: String? = nil,
-        pictures: [JSON] = []
+        pictures: [JSON] = [], tags: [JSON] = []
     ) throws -> Note {
         var object: JSON = [
             "id": .string(id), "type": "Note", "content": .string("<p>\(text)</p>"),
             "to": .array(to.map { .string($0) }), "attributedTo": "https://b.example/bea",
-            "attachment": .array(pictures),
+            "attachment": .array(pictures), "tag": .array(tags),
         ]
         if let updated { object = object.adding(["updated": .string(updated)]) }
         return try #require(Note(in: ["object": object]))

@@ -2,6 +2,7 @@ import Federation
 @testable import Microblog
 import Synchronization
 import Testing
+import TupleJSON
 import TupleSpace
 
 @Suite("Finding people and posts on other instances")
@@ -25,6 +26,7 @@ struct FederationFindingTests {
 
         func refresh(_ person: RemotePerson) async { ask() }
         func completeThread(around post: TupleID) async { ask() }
+        func send(_ activity: JSON, to inbox: String) async -> Bool { false }
     }
 
     @Test("what is known is found without a request, in any spelling")

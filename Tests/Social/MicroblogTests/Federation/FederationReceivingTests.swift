@@ -71,14 +71,15 @@ struct FederationReceivingTests {
         try await Site.use { site in
             let (blog, post) = (site.blog, try await site.post("hello"))
             let text = "<a class=\"mention\" href=\"https://blog.example/@bob\">@bob</a> hi @carol"
-            let first = VerifiedActivity.Kind.post(try Site.note(text), answers: try site.known(post))
+            let tag: JSON = ["type": "Mention", "href": "https://blog.example/users/bob"]
+            let first = VerifiedActivity.Kind.post(try Site.note(text, tags: [tag]), answers: try site.known(post))
             #expect(await site.receive(first) == .done)
             // Some instances send the same post in several activities.
             await site.receive(first)
             let below = try await blog.timelines.context(of: post, for: nil).descendants
             let reply = try #require(below.first)
-            // A bare name means somebody at the author's instance.
-            #expect(below.count == 1 && reply.original.post.message == "@bob hi @carol@b.example")
+            // A name without a tag is only text.
+            #expect(below.count == 1 && reply.original.post.message == "@bob hi @carol")
             #expect(reply.original.post.remote?.uri == "https://b.example/p/1")
             #expect(try await site.notifications(of: site.bob).map(\.notification.kind) == [.mention])
             #expect(
@@ -208,7 +209,7 @@ struct FederationReceivingTests {
         try await Site.use { site in
             let post = try site.known(try await site.post("hello"))
             let description = JSON.string(String(repeating: "x", count: length))
-            let pictures = (1...9).map { number -> JSON in
+            let pictures = (1...17).map { number -> JSON in
                 ["type": "Image", "url": .string("https://b.example/\(number).png"), "name": description]
             }
             var note = try Site.note(String(repeating: "ä ", count: length), pictures: pictures)
@@ -216,9 +217,11 @@ struct FederationReceivingTests {
             #expect(await site.receive(.post(note, answers: post)) == .done)
             let known = try #require(site.federation.post(uri: note.id))
             let status = try await site.blog.timelines.status(TupleID(known.id), for: nil).original.post
-            #expect(status.pictures.count == 4 && status.pictures.allSatisfy { $0.address.hasPrefix("/proxy/") })
+            #expect(status.pictures.count == 16 && status.pictures.allSatisfy { $0.address.hasPrefix("/proxy/") })
             #expect(status.message.utf8.count <= FederationLimits.postBytes)
-            #expect(length < 5_000 || status.message.hasSuffix(note.id))
+            // The link leads to the last picture, and to the rest of the text.
+            #expect(status.message.hasSuffix(note.id))
+            #expect(status.message.contains("…") == (length >= 5_000))
         }
     }
 

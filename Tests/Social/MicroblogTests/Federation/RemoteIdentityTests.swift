@@ -83,6 +83,24 @@ struct RemoteIdentityTests {
         }
     }
 
+    @Test("the notification policy for new accounts uses the age that an actor's instance states")
+    func newAccounts() async throws {
+        try await Site.use { site in
+            var policy = NotificationPolicy()
+            policy.actions = [.newAccounts: .drop]
+            try await site.blog.notifications.setNotificationPolicy(policy, of: site.bob)
+            let now = site.blog.clock.now
+            let ages: [(String, UInt64?)] = [("new", 29), ("old", 31), ("undated", nil)]
+            for (name, days) in ages {
+                var follower = Site.person(name)
+                follower.created = days.map { now - $0 * FederationLimits.day }
+                await site.receive(.follow("bob"), by: follower, id: "\(follower.id)/follow")
+            }
+            let senders = try await site.notifications(of: site.bob).map(\.account.name.text)
+            #expect(senders.sorted() == ["old@b.example", "undated@b.example"])
+        }
+    }
+
     @Test("an archive of another site means that site's people, and its blocks hold for unknown actors")
     func archive() async throws {
         try await Site.use { site in

@@ -72,4 +72,25 @@ struct RetentionTests {
             posts, .init(quota: .max, count: 99, bytes: .max), now: FederationLimits.postMilliseconds)
         #expect(plan.doomed == Array(1...8) + [30])
     }
+
+    @Test("a relayed post expires early, and a pinned one stays until it is unpinned")
+    func pinnedAndRelayed() async throws {
+        try await Site.use { site in
+            try await site.letFollow(Site.person("bea"), as: site.alice)
+            let ids = (0...2).map { "https://b.example/p/\($0)" }
+            for id in ids.prefix(2) { _ = try await site.deliver(try Site.note("x", id: id)) }
+            var relayed = FetchedNote(try Site.note("x", id: ids[2]), by: Site.person("carl"))
+            relayed.isRelayed = true
+            _ = try await site.inbox.store([relayed])
+            let steps: [(days: UInt64, isPinned: Bool, left: Int)] = [
+                (1, true, 3), (3, true, 2), (15, true, 1), (16, false, 0),
+            ]
+            for step in steps {
+                await site.receive(.pin(uri: ids[0], isSet: step.isPinned))
+                try await site.prune(afterDays: step.days)
+                let left = ids.filter { site.federation.post(uri: $0) != nil }
+                #expect(left == Array(ids.prefix(step.left)), "\(step)")
+            }
+        }
+    }
 }

@@ -1,4 +1,5 @@
 import ByteCoding
+import RichText
 import TupleSpace
 
 @testable import Federation
@@ -7,7 +8,7 @@ import TupleSpace
 extension FuzzTarget {
     static let federation = [
         FuzzTarget(
-            "activity", decoders: ["Federation.Documents.parse(_:)", "Federation.HTMLText.text(of:)"], factor: 4_096,
+            "activity", decoders: ["Federation.Documents.parse(_:)"], factor: 4_096,
             base: 4 << 20, seeds: activitySeeds, check: checkActivity),
         FuzzTarget(
             "request-signature", decoders: ["Federation.RequestSignature.init(_:)"], factor: 512, base: 256 << 10,
@@ -33,7 +34,7 @@ extension FuzzTarget {
             }
         }
         if let note = Note(in: document), RemoteURL.isValid(note.id) {
-            let message = note.message(upTo: FederationLimits.postBytes)
+            let message = note.content.text(note.tags).shortened(toBytes: FederationLimits.postBytes).text
             try require(message.utf8.count <= FederationLimits.postBytes, "a message of \(message.utf8.count) bytes")
         }
         for type in ["Person", "Note"] {
@@ -77,8 +78,8 @@ extension FuzzTarget {
             try check(note)
         }
         var person = RemotePerson(id: id, name: "bea@b.example", inbox: id)
-        person.outbox = id
-        for place in [ThreadResolver.Place.above(id), .below(id), .by(person)] {
+        (person.outbox, person.featured) = (id, id)
+        for place in [ThreadResolver.Place.above(id), .below(id), .by(person), .pinned(person)] {
             let notes = try run(ThreadResolver(place, now: 1), FederationLimits.fetchesPerThread) ?? []
             try require(Set(notes.map(\.note.id)).count == notes.count, "a note is found twice")
             for note in notes { try check(note) }
@@ -131,6 +132,8 @@ extension FuzzTarget {
             #"{\#(head),"type":"Announce","object":"https://c.example/p/1"}"#,
             #"{\#(head),"type":"Accept","object":{"id":"https://a.example/users/ada#follows/8","type":"Follow","actor":"https://a.example/users/ada","object":"https://b.example/bea"}}"#,
             #"{\#(head),"type":"Reject","object":"https://a.example/users/ada#follows/8"}"#,
+            #"{\#(head),"type":"QuoteRequest","object":"https://a.example/posts/7","instrument":\#(note)}"#,
+            #"{\#(head),"type":"Create","object":{"id":"https://b.example/p/2","type":"Question","anyOf":[{"name":"a","replies":{"totalItems":2}}],"attachment":{"type":"Video","url":"https://b.example/v.mp4","duration":"PT1M2.5S"}}}"#,
             #"{\#(head),"type":"Move","object":"https://b.example/bea","target":"https://c.example/bea"}"#,
             #"{\#(head),"type":"Flag","content":"x","object":["https://a.example/users/ada","https://a.example/posts/7"]}"#,
             #"{"id":"https://b.example/p/1/replies","type":"Collection","first":{"type":"CollectionPage","next":"https://b.example/p/1/replies?page=2","items":["https://b.example/p/2",\#(note)]}}"#,

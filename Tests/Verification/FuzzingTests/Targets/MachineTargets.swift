@@ -10,6 +10,7 @@ extension FuzzTarget {
             "state-image",
             decoders: [
                 "TupleSpace.Restorer.consume(_:)", "TupleSpace.Restorer.finish(_:)", "TupleSpace.Outcome.init(from:)",
+                "TupleSpace.PurgeSchedule.init(from:)",
                 "TupleSpace.IdempotencyTable.restore(_:_:)", "TupleSpace.IdempotencyTable.restoreLastID(_:)",
                 "TupleSpace.EventRing.restore(_:)", "TupleSpace.StateBuild.add(_:_:)",
                 "TupleSpace.StateBuild.readPolicy(_:)", "TupleSpace.StateBuild.readToken(_:)",

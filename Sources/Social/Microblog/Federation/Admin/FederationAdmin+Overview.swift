@@ -1,8 +1,12 @@
+import Synchronization
 import Federation
 import Localization
 import TupleSpace
 
 extension FederationAdmin {
+    /// The instances and users for whom the most remote posts stay for good, as of this server's last sweep.
+    package var quotaHolders: [(name: String, bytes: Int)] { federation.memory.quotaHolders.withLock { $0 } }
+
     /// The state of federation, read from the cluster. The program need not have an index.
     /// - Parameter servers: the names of the cluster's members, if the caller knows them: see `turnOn`.
     /// - Parameter cluster: the id of the cluster. A server knows it by itself.

@@ -7,7 +7,7 @@ extension FederationAdmin {
     /// That note comes last, so all servers may do this at once, and an interrupted pass is repeated.
     func settleSuspensions() async throws {
         let names = index.read(\.federation.suspensions.unsettled).sorted()
-        guard !names.isEmpty else { return }
+
         var losses: [Loss: (followers: Int, followed: Int)] = [:]
         for batch in names.batches(of: 500) { index.read { $0.addLosses(of: batch, to: &losses) } }
         for (loss, count) in losses {
@@ -15,17 +15,25 @@ extension FederationAdmin {
                 loss.user,
                 .severed(target: loss.target, rule: loss.rule, followers: count.followers, followed: count.followed))
         }
-        for batch in names.batches(of: 100) {
-            for follows in index.read({ $0.followsToReject(by: batch) }).batches(of: 100) {
-                try await database.reject(follows)
-            }
+        // An actor who was blocked together with its instance is settled, but still follows when the instance's block ends.
+        let follows = index.read { state in
+            let suspensions = state.federation.suspensions
+            return state.followsToReject(
+                by: Array(
+                    suspensions.blockedAlone.subtracting(suspensions.unsettled.subtracting(names)).filter {
+                        state.federation.followed[$0] != nil
+                    })[...])
+        }
+        for batch in follows.batches(of: 100) { try await database.reject(batch) }
+        for batch in names.batches(of: 20) {
             var transaction = BlogTransaction(federating: .nothing)
             index.read { state in
                 for name in batch where state.federation.suspensions.unsettled.contains(name) {
                     guard var person = state.federation.people[name]?.account.remote else { continue }
+                    // The step fails if another server has just changed the actor.
+                    let stored = Template(exactly: person.fields)
                     person.blockedSince = person.blockedSince == nil ? clock.now : nil
-                    transaction.replace(
-                        RemotePerson.template(id: person.id), in: FederationSpaces.people, with: person.fields)
+                    transaction.replace(stored, in: FederationSpaces.people, with: person.fields)
                 }
             }
             try await database.commitUnlessChanged(transaction)

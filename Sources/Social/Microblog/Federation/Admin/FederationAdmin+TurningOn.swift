@@ -10,10 +10,11 @@ extension FederationAdmin {
     ///   it was.
     /// - Throws: `invalid` with the first problem that must be solved. It also throws if the address would change.
     package func turnOn(
-        by user: SignedInUser, among servers: [String]? = nil, isOnlyForAllowed: Bool? = nil
+        by user: SignedInUser, among servers: [String]? = nil, isOnlyForAllowed: Bool? = nil,
+        accountDomain: String? = nil
     ) async throws {
         guard user.role == .admin else { throw BlogError.needs(.admin) }
-        let steps = try await stepsToTurnOn(by: user.name, at: nil, among: servers, isOnlyForAllowed)
+        let steps = try await stepsToTurnOn(by: user.name, at: nil, among: servers, isOnlyForAllowed, accountDomain)
         try await refusedByOldServers { try await database.commit(BlogTransaction(for: user, atLeast: .admin, steps)) }
     }
 

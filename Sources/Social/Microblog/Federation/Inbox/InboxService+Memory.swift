@@ -16,8 +16,10 @@ extension VerifiedActivity.Kind {
     /// however full the memory is.
     var needsNoRoom: Bool {
         switch self {
-        case .delete, .deleteAccount, .undo, .undoByID, .accept, .reject: true
-        case .follow, .post, .edit, .like, .boost, .boostNote, .block, .changeProfile, .move, .report: false
+        case .delete, .deleteAccount, .undo, .undoByID, .accept, .reject, .response: true
+        case .follow, .post, .edit, .like, .boost, .boostNote, .block, .changeProfile, .move, .report, .vote, .request,
+            .pin, .relay:
+            false
         }
     }
 }

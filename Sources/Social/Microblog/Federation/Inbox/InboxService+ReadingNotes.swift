@@ -1,17 +1,16 @@
+import RichText
 import ByteCoding
 import Federation
 import TupleSpace
 
 /// Converts the notes of other instances to posts.
 extension InboxService {
-    static let longestAddress = 600
+    static let longestAddress = FederationLimits.addressBytes
     /// The people whom one note can name.
     private static let peoplePerNote = 500
     /// The maximum number of remote actors who are stored as readers of a private post, so that their replies are
     /// accepted.
     private static let remoteReaderLimit = 20
-    /// The people whose names are added to the text.
-    private static let namedPeople = 5
 
     /// The readers of a note.
     private struct Readers {
@@ -48,33 +47,15 @@ extension InboxService {
             uri: note.id, url: note.url.flatMap { $0.utf8.count <= Self.longestAddress ? $0 : nil },
             updated: note.updated)
         remote.answers = uri
+        remote.count(note, at: clock.now)
         limited.remote = remote
-        limited.details.warning = RemoteText.cut(PostRules.plain(title: note.warning), toBytes: 500)
-        limited.details.isSensitive = note.isSensitive
-        // The post is stored without an invalid language code.
-        if let language = note.language, (try? PostDetails.check(language: language)) != nil {
-            limited.details.language = language
-        }
-        let (pictures, links) = Self.pictures(of: note)
-        limited.details.images = pictures
-        var text = RemoteText.withNames(note.message, here: site, from: name.host ?? "")
-        // Some instances mention people without writing their names. The author of the parent post is notified of the
-        // reply anyway.
-        let parts = MessagePart.parts(of: text)
-        let unnamed = people.filter { name in
-            name.text != answered?.author
-                && !parts.contains {
-                    if case .mention(let other) = $0 { AccountName(other).key == name.key } else { false }
-                }
-        }
-        text = (unnamed.prefix(Self.namedPeople).map { "@\($0)" } + [text]).joined(separator: " ")
-        text = ([text] + links).filter { !$0.isEmpty }.joined(separator: "\n")
-        if text.allSatisfy(\.isWhitespace) { text = PostRules.wordlessMessage }
         let topic = index.read { $0.topic(ofAnswerTo: answered?.id) }
         var post = Post(id: TupleID(0), user: name, topic: topic, message: "")
         post.limited = limited
-        let room = FederationLimits.postBytes - Value.list(post.fields).encodedByteCount
-        post.message = RemoteText.cut(text, toBytes: max(room, 200), "…\n\(note.id)")
+        // The authors of the parent and of the quoted post are notified anyway.
+        let notified = [answered?.author, quotedPost(in: note, by: name)?.author]
+        let tags = note.tags.localized(at: site, addressing: people.filter { !notified.contains($0.text) })
+        post.setContent(of: note, tags, now: clock.now)
         return post
     }
 
@@ -93,39 +74,6 @@ extension InboxService {
         }
     }
 
-    /// The pictures of a note, and the addresses of its other attachments.
-    private static func pictures(of note: Note) -> (pictures: [AttachedPicture], links: [String]) {
-        var (pictures, links) = ([AttachedPicture](), [String]())
-        for attachment in note.attachments {
-            guard let url = attachment.url, url.hasPrefix("https://"), url.utf8.count <= longestAddress else {
-                continue
-            }
-            let end = url.prefix { $0 != "?" && $0 != "#" }.suffix(5).lowercased()
-            let isPicture =
-                attachment.mediaType.hasPrefix("image/")
-                || attachment.mediaType.isEmpty
-                    && [".png", ".jpg", ".jpeg", ".gif", ".webp", ".avif"].contains { end.hasSuffix($0) }
-            if isPicture, pictures.count < BlogLimits.picturesPerPost {
-                let description = RemoteText.cut(attachment.description, toBytes: 400)
-                pictures.append(AttachedPicture(from: url, description: description, size: attachment.size))
-            } else if links.count < BlogLimits.picturesPerPost {
-                links.append(url)
-            }
-        }
-        return (pictures, links)
-    }
-}
-
-extension AttachedPicture {
-    /// A remote picture. If its size is unknown, pages reserve the space that most photos need.
-    fileprivate init(from url: String, description: String, size: (width: Int, height: Int)?) {
-        var hash = StableHash()
-        Array(url.utf8).withUnsafeBytes { hash.mix($0) }
-        self.init(
-            id: TupleID(Account.strangers | hash.value >> 3), description: description, width: size?.width ?? 1_200,
-            height: size?.height ?? 900)
-        self.url = url
-    }
 }
 
 extension BlogIndex.State {

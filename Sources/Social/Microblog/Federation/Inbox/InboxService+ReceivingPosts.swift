@@ -1,3 +1,4 @@
+import RichText
 import Federation
 import TupleSpace
 
@@ -15,8 +16,9 @@ extension InboxService {
         // Instances may send a post again after its deletion.
         case .gone: return false
         case .unknown:
+            let hasResponse = try respond(toReply: note, answered, by: AccountName(activity.person.name), &transaction)
             return try await self.steps(
-                toStore: note, answering: answered, by: activity.person, isFetched: false, &transaction)
+                toStore: note, answering: answered, by: activity.person, isFetched: false, &transaction) || hasResponse
         }
     }
 
@@ -56,9 +58,11 @@ extension InboxService {
             let parent = state.parent(of: id)
             return (id, tuple, parent.map { KnownPost(id: $0.post, author: $0.author.text, isForAll: true) })
         }
-        guard let known, let (old, fields) = try await database.remotePost(in: known.tuple), let limited = old.limited,
-            note.updated ?? .max > limited.remote?.updated ?? 0
+        guard let known, let (old, fields) = try await database.remotePost(in: known.tuple), let limited = old.limited
         else { return false }
+        if let updated = limited.remote?.updated, note.updated ?? updated <= updated {
+            return note.updated ?? updated == updated && refresh((old, fields), from: note, &transaction)
+        }
         guard
             var new = post(from: note, answering: known.parent, at: limited.remote?.answers, by: activity.person)
         else {
@@ -76,14 +80,55 @@ extension InboxService {
             new.limited?.visibility = limited.visibility
             new.limited?.audience = limited.audience
         }
-        guard new.fields != old.fields else { return false }
+        new.limited?.details.updateRules(from: limited.details, by: note, now: clock.now)
+        // An update of the totals is no edit.
+        guard new.differsVisibly(from: old) else { return refresh((old, fields), from: note, &transaction) }
+        new.limited?.remote?.isRelayed = limited.remote?.isRelayed ?? false
+        unlinkQuote(of: old, unlessIn: note, &transaction)
         // One former version is enough: the other instance may send any number.
         let edits = Template([.literal(.string("edit")), .literal(.name(name)), .literal(.id(known.id)), .any, .any])
-        let edit = Fact.edit(by: name, post: known.id, message: old.message, limited.details)
-        transaction.add(.takeIfAny(space: edit.space, .init(edits)))
-        transaction.add(.write(edit.fields, to: edit.space))
+        let edit = old.formerVersion
+        // Earlier releases stored polls as text.
+        if note.updated != nil || note.poll == nil || limited.details.poll != nil {
+            transaction.add(.takeIfAny(space: edit.space, .init(edits)))
+            transaction.add(.write(edit.fields, to: edit.space))
+        }
         transaction.replace(Template(exactly: fields), in: BlogSpaces.limited, with: new.fields)
         return true
+    }
+
+    /// Takes over the parts of a note that change without an edit: its numbers, rules and approval, and the end of its poll.
+    /// - Returns: false if none has changed.
+    func refresh(_ stored: (post: Post, fields: [Value]), from note: Note, _ transaction: inout BlogTransaction) -> Bool
+    {
+        guard var limited = stored.post.limited else { return false }
+        var note = note
+        let poll = note.poll.flatMap { Poll($0, now: min(clock.now, limited.details.poll?.end ?? .max)) }
+        if poll?.question == limited.details.poll?.question { limited.details.poll = poll } else { note.poll = nil }
+        limited.remote?.count(note, at: clock.now)
+        let old = limited.details
+        limited.details.updateRules(from: old, by: note, now: clock.now)
+        limited.details.remote?.quote = note.quote
+        limited.details.remote?.quoteApproval = note.quoteApproval
+        guard limited != stored.post.limited else { return false }
+        var post = stored.post
+        post.limited = limited
+        unlinkQuote(of: stored.post, unlessIn: note, &transaction)
+        transaction.replace(Template(exactly: stored.fields), in: BlogSpaces.limited, with: post.fields)
+        return true
+    }
+
+    /// A quote ends if a new version of its note names another post or another approval. A local post needs no approval here.
+    private func unlinkQuote(of post: Post, unlessIn note: Note, _ transaction: inout BlogTransaction) {
+        guard let old = post.limited?.details.remote, let quoted = index.read({ $0.quoted(by: post.id.rawValue) }),
+            // A withdrawn quote keeps its place, so that readers learn why it is empty.
+            note.quote != nil && old.quote != note.quote
+                || index.read({ $0.refusal(ofQuotesOf: quoted)(post.id.rawValue) }) == nil,
+            old.quote != note.quote
+                || old.quoteApproval != note.quoteApproval && index.read({ $0.federation.posts[quoted] != nil })
+        else { return }
+        let fact = Fact.quote(by: post.user, post: post.id.rawValue, of: quoted)
+        transaction.add(.takeIfAny(space: fact.space, .init(fact.template)))
     }
 
     /// Takes a post with the facts about it, and remembers that it is deleted: instances may send it again later.
@@ -97,5 +142,35 @@ extension InboxService {
             try await database.addSteps(toDeleteRemotePostIn: known.tuple, with: facts, &transaction)
         }
         transaction.add(contentsOf: Self.steps(toMarkDeleted: uri, for: FederationLimits.markMilliseconds))
+    }
+}
+
+extension Post {
+    /// This version for the history. A large one keeps only its beginning, because no quota counts it.
+    fileprivate var formerVersion: Fact {
+        var details = limited?.details ?? PostDetails()
+        if Value.list(fields).encodedByteCount > 8 << 10 {
+            var content = RemoteContent()
+            content.tags.mentions = details.remote?.tags.mentions.filter { !$0.name.contains("@") } ?? []
+            (details.images, details.poll) = ([], nil)
+            details.remote = content
+        }
+        return .edit(
+            by: user, post: id.rawValue, message: FormattedText(message).shortened(toBytes: 8 << 10).text, details)
+    }
+
+    /// Whether readers would see a difference to another version of a remote post.
+    fileprivate func differsVisibly(from old: Post) -> Bool {
+        func content(_ post: Post) -> PostDetails? {
+            var details = post.limited?.details
+            details?.quoteRuleSince = nil
+            details?.remote?.quote = nil
+            details?.quoteRule = nil
+            details?.poll?.end = 0
+            details?.remote?.quoteApproval = nil
+            return details
+        }
+        return message != old.message || visibility != old.visibility || content(self) != content(old)
+            || limited?.localAudience != old.limited?.localAudience
     }
 }

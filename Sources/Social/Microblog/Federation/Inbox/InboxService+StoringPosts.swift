@@ -40,7 +40,11 @@ extension InboxService {
             }
             guard try await hasRoom() else { return nil }
             var transaction = BlogTransaction(federating: .nothing)
-            guard try await self.steps(toStore: note, answering: nil, by: author, isFetched: true, &transaction) else {
+            guard
+                try await self.steps(
+                    toStore: note, answering: nil, by: author, isFetched: true, isRelayed: fetched.isRelayed,
+                    &transaction)
+            else {
                 return nil
             }
             try await federation.steps(toRemember: author, in: &transaction)
@@ -52,6 +56,21 @@ extension InboxService {
             }
         }
         return index.read { $0.federation.post(uri: note.id) }.map { TupleID($0) }
+    }
+
+    /// Updates the numbers and rules of a stored post from a copy that was just fetched.
+    package func refresh(_ fetched: FetchedNote) async throws {
+        guard let post = federation.post(uri: fetched.note.id), post.author == federation.identify(fetched.author).name,
+            let tuple = index.read({ $0.limited[post.id]?.tuple }),
+            let stored = try await database.remotePost(in: tuple)
+        else { return }
+        var transaction = BlogTransaction(federating: .nothing)
+        if refresh(stored, from: fetched.note, &transaction) { try await database.commitUnlessChanged(transaction) }
+    }
+
+    /// Stores an actor whom a remote post mentions, if there is room.
+    package func store(mentioned person: RemotePerson) async throws {
+        if try await hasRoom() { try await federation.remember(person) }
     }
 
     // MARK: - Stored posts
@@ -111,10 +130,11 @@ extension InboxService {
     /// - Returns: false if no local user may read the post.
     func steps(
         toStore note: Note, answering answered: KnownPost?, by person: RemotePerson, isFetched: Bool,
-        _ transaction: inout BlogTransaction
+        isRelayed: Bool = false, _ transaction: inout BlogTransaction
     ) async throws -> Bool {
         guard !note.id.isEmpty, note.id.utf8.count <= Self.longestAddress else { return false }
         let (parent, uri) = try await self.parent(of: note, answered, by: person, &transaction)
+        if let parent, isRefused(reply: note, to: parent, by: AccountName(person.name)) { return false }
         guard var post = post(from: note, answering: parent, at: uri, by: person) else { return false }
         // The space opens with the first post, and everything that is older than that is deleted.
         try await database.openLimited()
@@ -134,6 +154,7 @@ extension InboxService {
             post.limited?.remote?.written = written
         }
         post.limited?.isBackfilled = isFetched
+        post.limited?.remote?.isRelayed = isRelayed
         if let id {
             post.id = TupleID(id)
             transaction.add(.absent(space: BlogSpaces.limited, .init(LimitedPost.template(called: post.id))))
@@ -145,6 +166,12 @@ extension InboxService {
             transaction.add(Self.link(place, by: post.user, to: .value(.id(parent.id)), of: author))
         } else if let uri {
             announce(answer: place, to: uri, &transaction)
+        }
+        if let quoted = quotedPost(in: note, by: post.user) {
+            let fields: [Transaction.Field] = [
+                .value(.string("quote")), .value(.name(post.user)), place, .value(.id(quoted.id)),
+            ]
+            transaction.add(.write(space: BlogSpaces.relations, .init(fields), lease: .forever))
         }
         // False dates could make a cycle of replies. Each reply must have a higher id than its parent.
         for answer in answers.prefix(Self.answersAtOnce) where answer.id > id ?? .max {

@@ -36,6 +36,7 @@ package struct InboxService: BlogService {
                 var activity = activity
                 activity.person = federation.identify(activity.person)
                 if let transaction = try await transaction(for: activity) { try await federation.run(transaction) }
+                if case .vote(_, let poll) = activity.kind { federation.refreshSoon([poll.id]) }
                 return
             } catch let failure as Failure where failure.code == .statementFailed {
                 // Either the activity was applied before, or the data has changed since this server read it.
@@ -64,7 +65,9 @@ package struct InboxService: BlogService {
         case .post(let note, let answered):
             guard try await post(note, answered, activity, &transaction) else { return nil }
         case .edit(let note): guard try await edit(note, activity, &transaction) else { return nil }
-        case .delete(let uri): try await delete(uri, by: name, &transaction)
+        case .delete(let uri):
+            try await delete(uri, by: name, &transaction)
+            try await revoke(approval: uri, by: name, &transaction)
         case .like(let post):
             let fact = Fact.favourite(by: name, post: post.id, author: AccountName(post.author))
             guard try await add(fact, activity, &transaction) else { return nil }
@@ -80,7 +83,21 @@ package struct InboxService: BlogService {
         case .accept(let follower):
             guard try await accept(AccountName(follower), activity, &transaction) else { return nil }
         case .reject(let follower): transaction.endFollow(of: name, by: AccountName(follower))
-        case .move(let successor): guard try await move(to: successor, activity, &transaction) else { return nil }
+        case .vote(let option, let poll):
+            guard try await vote(for: option, in: poll.id, by: name, &transaction) else { return nil }
+        case .request(let interaction, let post, let instrument, let note):
+            try await respond(to: activity, interaction, about: post, instrument: instrument, note, &transaction)
+        case .response(let interaction, let post, let approval):
+            guard let key = index.read({ $0.key(of: interaction, post.id, by: name) }),
+                record(Approval(approval ?? "", key), &transaction)
+            else { return nil }
+        case .pin(let uri, let isSet): transaction.add(contentsOf: steps(toPin: uri, isSet, by: name))
+        case .relay(let event): guard record(event, of: activity.person, &transaction) else { return nil }
+        // A copy must not bring back the blocks that users have lifted since.
+        case .move(let successor):
+            guard try await !isKnown(activity.digest), try await move(to: successor, activity, &transaction) else {
+                return nil
+            }
         case .report(let report): guard try await store(report, from: activity.person, &transaction) else { return nil }
         }
         switch activity.kind {
@@ -89,6 +106,10 @@ package struct InboxService: BlogService {
         case .move, .delete, .report: break
         default:
             try await federation.steps(toRemember: activity.person, in: &transaction)
+        }
+        // Mastodon sends the same bytes each time that a post is pinned.
+        if case .pin = activity.kind {
+            return transaction.steps.isEmpty ? nil : Transaction([.init(.always, transaction.steps)])
         }
         return SeenActivity.apply(transaction.steps, once: activity.digest, id: activity.id)
     }

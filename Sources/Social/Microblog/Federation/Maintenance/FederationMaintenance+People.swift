@@ -62,6 +62,7 @@ extension BlogIndex.State {
 
     fileprivate func isNeeded(_ account: Account) -> Bool {
         hasPosts(by: account.name) || federation.isLinked(account.name) || blocksAnybody(account.name)
+            || federation.relays.values.contains { $0.actor == account.remoteID }
             || federation.rules.all[account.handle.text.lowercased()] != nil
     }
 

@@ -39,6 +39,8 @@ extension FederationMaintenance {
         let swept = try await database.readAll(record, from: space).last?.tuple.fields[1].id ?? 0
         let plan = RetentionPlan(posts, limits, swept: swept, now: now)
         federation.memory.keptPosts.withLock { $0 = plan.kept }
+        let largest = plan.held.sorted { ($1.value, $0.key) < ($0.value, $1.key) }.prefix(10)
+        federation.memory.quotaHolders.withLock { $0 = largest.map { ($0.key, $0.value) } }
         try await report(plan.overQuota, at: now)
         let doomed = Set(plan.doomed)
         for batch in posts.filter({ doomed.contains($0.id) }).batches(of: 32) {
@@ -111,9 +113,15 @@ extension BlogIndex.State {
         let isReplyToLocal = parent.map { !$0.author.isRemote } ?? false
         return RetentionPlan.Post(
             id: id, tuple: limited.tuple, bytes: Int(row.memory), host: String(author.host ?? ""),
-            active: clock.time(of: TupleID(boosts.reduce(limited.tuple) { max($0, $1.id) })), parent: parent?.post,
-            isAddressed: isReplyToLocal || marks.count(.mention, on: id) > 0
+            active: clock.time(
+                of: TupleID(boosts.reduce(max(limited.tuple, quotes[id]?.newest ?? 0)) { max($0, $1.id) })),
+            parent: parent?.post,
+            isAddressed: isReplyToLocal || quoted(by: id).flatMap(self.author(ofPost:)).map(isLocal) == true
+                || marks.count(.mention, on: id) > 0
                 || limited.audience.contains(where: isLocal),
-            isFollowed: isWanted(author), choosers: Set(names.filter { !$0.isRemote && isLocal($0) }).sorted())
+            isFollowed: isWanted(author), choosers: Set(names.filter { !$0.isRemote && isLocal($0) }).sorted(),
+            isPinned: isWanted(author) && personal[author]?.pins[id] != nil,
+            isRelayed: row.isRelayed && limited.isBackfilled && !marks.contains(id) && quotes[id] == nil
+                && !isWanted(author))
     }
 }

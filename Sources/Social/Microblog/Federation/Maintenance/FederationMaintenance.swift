@@ -77,6 +77,7 @@ struct FederationMaintenance: BlogService {
         if isRealSite, federation.setting?.state == .on {
             try await acceptWaitingFollowers()
             try await moveFollows()
+            try await federation.sendRefreshes()
         }
         try await limitPosts()
     }

@@ -21,9 +21,17 @@ struct RetentionPlan: Sendable {
         var isFollowed = false
         /// The local users who liked, boosted, bookmarked, quoted or replied to the post.
         var choosers: [AccountName] = []
+        /// Whether a followed account has pinned the post.
+        var isPinned = false
+        /// Whether the post is here only because a relay offered it.
+        var isRelayed = false
 
         /// When the post expires, unless it is within a quota.
-        var end: UInt64 { active + FederationLimits.postMilliseconds }
+        var end: UInt64 {
+            isPinned
+                ? .max
+                : active + (isRelayed ? FederationLimits.relayedPostMilliseconds : FederationLimits.postMilliseconds)
+        }
     }
 
     struct Limits: Sendable {
@@ -60,6 +68,8 @@ struct RetentionPlan: Sendable {
     private(set) var kept = (count: 0, bytes: 0)
     /// By instance or `@user`, the number of posts that will expire because the quota is full.
     private(set) var overQuota: [String: Int] = [:]
+    /// The bytes that stay for good, by the same holders.
+    private(set) var held: [String: Int] = [:]
 
     /// - Parameters:
     ///   - posts: all remote posts, in the order of their ids.
@@ -107,10 +117,12 @@ struct RetentionPlan: Sendable {
                 && (post.isFollowed && followed.take(post.bytes, for: post.host)
                     || strangers.take(post.bytes, for: post.host, evenIfFull: post.end <= swept))
                 || post.choosers.contains { chosen.take(post.bytes, for: $0.text, evenIfFull: post.end <= swept) }
+            let holder = post.isAddressed ? post.host : post.choosers.first.map { "@\($0)" }
             if isKept {
+                held[holder ?? "", default: 0] += post.bytes
                 kept = (kept.count + 1, kept.bytes + post.bytes)
                 if swept < post.end, post.end <= now { keepsMore = true }
-            } else if let holder = post.isAddressed ? post.host : post.choosers.first.map({ "@\($0)" }) {
+            } else if let holder {
                 overQuota[holder, default: 0] += 1
             }
             return !isKept

@@ -35,13 +35,14 @@ extension BlogIndex.State {
         sharedPosts.contains(post) && author(ofPost: post).map(requests.approves) == true
     }
 
+    /// Whether a reply goes only to the remote author of its parent, who has not approved it.
+    func isHeld(_ post: UInt64) -> Bool {
+        parent(of: post).map { $0.author.isRemote && permission(ofReply: post, to: $0.post) != .given } ?? false
+    }
+
     /// See `OutboxEntry.seal`.
     var outboxSeal: UInt64? {
-        settings.secret.map {
-            SHA256.authenticationCode(of: Array("outbox".utf8), key: $0).prefix(7).reduce(UInt64(0)) {
-                $0 << 8 | UInt64($1)
-            }
-        }
+        seal("outbox")
     }
 
     /// Whether other instances may have a local post, so that they must learn of its deletion. Its topic may have
@@ -86,13 +87,26 @@ extension BlogIndex.State {
             var entry = makeEntry(.deleting, by: author, on: id)
             // Nobody else may learn that there was such a post. Its id tells when it was written.
             if let visibility = limited.visibility(of: id.rawValue), visibility.isClosed {
-                entry.to = remoteUsers(whoHave: id.rawValue).map(\.text)
+                // Somebody who reacted to the post has a copy, even after unfollowing.
+                entry.to = Set(remoteUsers(whoHave: id.rawValue) + reactors(to: id.rawValue)).sorted().map(\.text)
                 entry.isForFollowers = sharedPosts.contains(id.rawValue)
                 if entry.to.isEmpty, !entry.isForFollowers { return [] }
             }
             return [entry.step()]
         case .restore(let id, let author): return [Self.endOfDeletion(of: id, by: author)]
-        case .post(let post, let written): return mayLeave(post) ? [makeEntry(.post).step(object: written.id)] : []
+        case .post(let post, let written, let quoted):
+            var request = makeEntry(.requestQuote)
+            request.post = quoted?.rawValue ?? 0
+            let entries = [makeEntry(.post)] + (federation.posts[request.post] == nil ? [] : [request])
+            return mayLeave(post) ? entries.map { $0.step(object: written.id) } : []
+        case .vote(let post, let options):
+            return (federation.posts[post.rawValue] == nil ? [] : options).map { option in
+                var entry = makeEntry(.vote)
+                (entry.post, entry.subject) = (post.rawValue, option)
+                return entry.step()
+            }
+        case .pin(let post, let isSet):
+            return isPublic(post.rawValue) ? [makeEntry(isSet ? .pin : .unpin, on: post).step()] : []
         case .edit(let id, let newVersion):
             // An edit may be the first to mention a remote user.
             return isSent(id.rawValue) || mayLeave(newVersion) ? [makeEntry(.edit, on: id).step()] : []
@@ -109,6 +123,13 @@ extension BlogIndex.State {
         case .remove(let fact, let step):
             return self.action(of: fact, isUndone: true).map { steps(toSend: makeEntry($0), about: fact, step) } ?? []
         }
+    }
+
+    /// The steps that send a local post again, because its totals or approvals have changed.
+    /// - Parameter isNew: whether the author's followers get the post for the first time.
+    func steps(toRefresh post: UInt64, asNew isNew: Bool = false) -> [Transaction.Step] {
+        guard isSent(post), let author = author(ofPost: post) else { return [] }
+        return [OutboxEntry(isNew ? .post : .refresh, by: author.text, isByServer: true, object: post).step()]
     }
 
     /// Addresses the entry for a fact that `step` writes or takes.
@@ -128,7 +149,7 @@ extension BlogIndex.State {
     }
 
     /// Whether other instances learn of a new post.
-    private func mayLeave(_ post: Post?) -> Bool {
+    func mayLeave(_ post: Post?) -> Bool {
         guard let post, !post.isBackfilled, isLocal(post.user) else { return false }
         switch post.visibility {
         case .public, .unlisted: break

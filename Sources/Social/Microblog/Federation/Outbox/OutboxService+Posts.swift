@@ -24,7 +24,7 @@ extension OutboxService {
         let tuple = index.read { state -> UInt64? in
             let id = quote.post.rawValue
             // The author of a post that is not for everybody reads it in place of a visitor.
-            let isShown = quote.state == .unauthorized || quote.isReadable
+            let isShown = quote.state == .unauthorized || quote.state == .pending || quote.isReadable
             guard isShown, state.federation.posts[id] != nil, state.isForAll(id) else { return nil }
             return state.limited[id]?.tuple
         }

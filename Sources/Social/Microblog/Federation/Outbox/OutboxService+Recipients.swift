@@ -59,12 +59,15 @@ extension BlogIndex.State {
 
     private func audience(of entry: OutboxEntry) -> Audience {
         switch entry.action {
-        case .post, .edit:
+        case .post, .edit, .refresh:
             let post = entry.object
             // The index may get the post later. The recipients are looked up again before anything is sent.
             guard let author = author(ofPost: post) else { return Audience(hasFollowers: true) }
             // Programs may write outbox entries about the posts of other users.
             guard author.text == entry.person else { return Audience() }
+            if isHeld(post), isSent(post), isForAll(post), let parent = parent(of: post) {
+                return Audience(names: [parent.author])
+            }
             if let limited = limited[post], limited.visibility.isClosed {
                 guard isSent(post) else { return Audience() }
                 return Audience(hasFollowers: reachesRemoteFollowers(post), names: Array(limited.audience))
@@ -72,32 +75,45 @@ extension BlogIndex.State {
             let claims = claims(of: post)
             let others = [claims?.parent?.author, claims?.quoted.flatMap(author(ofPost:))].compactMap { $0 }
             let mentioned = (federation.mentions[post] ?? []).compactMap { federation.account(handle: $0)?.name }
+            let relays =
+                everything.contains(post) && isPublic(post)
+                ? federation.relays.values.filter { $0.state == .accepted } : []
+            let relayActors = relays.compactMap { $0.actor.flatMap(federation.person(id:)) }.map {
+                AccountName($0.name)
+            }
             return Audience(
-                hasFollowers: true, names: mentioned + others + (entry.action == .edit ? holders(of: post) : []))
+                hasFollowers: true,
+                names: mentioned + others + relayActors + (entry.action == .post ? [] : holders(of: post)))
         case .boost, .undoBoost:
             return Audience(hasFollowers: true, names: [author(ofPost: entry.post)].compactMap { $0 })
-        case .like, .undoLike: return Audience(names: [author(ofPost: entry.post)].compactMap { $0 })
-        case .profile, .move: return Audience(hasFollowers: true)
+        // Programs may write these entries, too.
+        case .vote
+        where polls.votes[entry.post]?[AccountName(entry.person)] == nil
+            || details(of: entry.post)?.poll?.options.contains(entry.subject ?? "") != true,
+            .pin where author(ofPost: entry.object)?.text != entry.person:
+            return Audience()
+        case .like, .undoLike, .vote, .requestQuote:
+            return Audience(names: [author(ofPost: entry.post)].compactMap { $0 })
+        case .profile, .move, .pin, .unpin: return Audience(hasFollowers: true)
         case .delete where entry.isForFollowers:
             return Audience(hasFollowers: true, names: entry.to.map { AccountName($0) })
-        case .delete, .deleteAccount: return Audience(isEverybody: true)
-        case .deleting, .follow, .undoFollow, .block, .undoBlock, .accept, .reject, .report: return Audience()
+        case .delete, .deleteAccount, .revokeQuote: return Audience(isEverybody: true)
+        case .deleting, .follow, .undoFollow, .block, .undoBlock, .accept, .reject, .report, .acceptQuote, .rejectQuote,
+            .acceptReply, .rejectReply:
+            return Audience()
         }
     }
 
-    /// The actors whose instances have a copy of a post, whether or not they follow its author: they reacted to it, or an
-    /// earlier version mentioned them. A few of each instance are enough.
-    private func holders(of post: UInt64) -> [AccountName] {
+    /// The remote actors who reacted to a post. A few of each instance are enough.
+    func reactors(to post: UInt64) -> [AccountName] {
         var names = (marks.all(.boost, on: post) + marks.all(.favourite, on: post)).map { people[Int($0.person)].name }
-        marks.forEachAnswer(to: post, newestFirst: false) { reply in
-            if let name = author(ofPost: reply) { names.append(name) }
+        names += (polls.votes[post] ?? [:]).keys.sorted()
+        quotes[post]?.forEach(newestFirst: false) { quote in
+            if let name = author(ofPost: quote) { names.append(name) }
             return true
         }
-        edits(of: post).forEach(newestFirst: false) { edit in
-            guard case .edit(_, _, let message, _)? = facts[edit] else { return true }
-            for case .handle(let name, let host) in MessagePart.parts(of: message) {
-                names.append(AccountName("\(name)@\(host)"))
-            }
+        marks.forEachAnswer(to: post, newestFirst: false) { reply in
+            if let name = author(ofPost: reply) { names.append(name) }
             return true
         }
         var counts: [Substring: Int] = [:]
@@ -106,6 +122,17 @@ extension BlogIndex.State {
             counts[host, default: 0] += 1
             return counts[host, default: 0] <= 3
         }
+    }
+
+    /// The actors whose instances have a copy of a post, whether or not they follow its author: they reacted to it, or an earlier version mentioned
+    /// them.
+    private func holders(of post: UInt64) -> [AccountName] {
+        var names = Set(reactors(to: post))
+        edits(of: post).forEach(newestFirst: false) { edit in
+            if case .edit(_, _, let message, _)? = facts[edit] { names.formUnion(references(in: message, nil).handles) }
+            return true
+        }
+        return names.sorted()
     }
 
     /// The only people who get an activity; nil if its audience decides. Users can write any names into their outbox
@@ -200,7 +227,8 @@ extension BlogIndex.State {
         if [.reject, .undoFollow].contains(entry.action) { return true }
         // The other instance must learn of the block itself, and of everything that is taken back.
         let isDespiteBlock =
-            [.block, .undoBlock, .undoLike, .deleteAccount].contains(entry.action)
+            [.block, .undoBlock, .undoLike, .deleteAccount, .rejectQuote, .revokeQuote, .rejectReply].contains(
+                entry.action)
             || entry.action == .delete && !entry.isForFollowers || entry.action == .move && !entry.to.isEmpty
         return !federation.isBlocked(other)
             && (isDespiteBlock || !blocks(AccountName(entry.person), AccountName(other.name)))

@@ -9,7 +9,13 @@ enum HTMLEntities {
         uacute ucirc uuml yacute thorn yuml
         """
 
+    /// The names of the characters from U+03B1 on.
+    private static let greek = """
+        alpha beta gamma delta epsilon zeta eta theta iota kappa lambda mu nu xi omicron pi rho sigmaf sigma tau upsilon phi chi psi omega
+        """
     private static let others: KeyValuePairs = [
+        "hearts": "♥", "spades": "♠", "clubs": "♣", "diams": "♦", "uarr": "↑", "darr": "↓", "harr": "↔", "rArr": "⇒",
+        "ne": "≠", "le": "≤", "ge": "≥", "asymp": "≈", "infin": "∞", "dagger": "†", "permil": "‰", "check": "✓",
         "amp": "&", "lt": "<", "gt": ">", "quot": "\"", "apos": "'", "hellip": "…", "ndash": "–", "mdash": "—",
         "lsquo": "‘", "rsquo": "’", "sbquo": "‚", "ldquo": "“", "rdquo": "”", "bdquo": "„", "lsaquo": "‹",
         "rsaquo": "›", "bull": "•", "euro": "€", "trade": "™", "minus": "−", "prime": "′", "larr": "←", "rarr": "→",
@@ -21,6 +27,10 @@ enum HTMLEntities {
         var named = Dictionary(uniqueKeysWithValues: others.map { (Substring($0.key), $0.value) })
         for (number, name) in latin.split(separator: " ").enumerated() {
             named[name] = Unicode.Scalar(0xA0 + UInt32(number)).map { String($0) }
+        }
+        for (number, name) in greek.split(separator: " ").enumerated() {
+            named[name] = Unicode.Scalar(0x3B1 + UInt32(number)).map { String($0) }
+            named[name.prefix(1).uppercased() + name.dropFirst()] = named[name]?.uppercased()
         }
         return named
     }()

@@ -1,16 +1,15 @@
+import RichText
 import Testing
 
-@testable import Federation
-
 @Suite("Text of remote HTML")
-struct HTMLTextTests {
+struct HTMLParserTests {
     @Test(
         "is what people see",
         arguments: [
             ("a<!-- b > <i>c</i> -->d", "ad"), ("a<script>b</b> < c</SCRIPT >d", "ad"), ("a<style>b", "a"),
             ("a<!-- b", "a"), ("a<!-->b", "ab"), ("<h2>Title</h2>text", "Title\n\ntext"), ("a\n   b<br>\n c", "a b\nc"),
             ("<pre><code>if a {\n  b\n}</code></pre>", "if a {\n  b\n}"),
-            ("<ul><li><p>a</p></li><li></li></ul><p>b", "- a\n-\n\nb"),
+            ("<ul><li><p>a</p></li><li></li></ul><p>b", "- a\n- \n\nb"),
             ("a <img alt='x > y' src=z> b", "a x > y b"), ("1 < 2 <3 > 0", "1 < 2 <3 > 0"), ("a <b", "a <b"),
             ("a\u{0}b&#7;\u{85}c", "abc"), ("&&amp;&bogus;&#xFFFFFFFF;&#x1F600;", "&&&bogus;&#xFFFFFFFF;😀"),
             ("<table><tr><td>a</td><td>b</td></tr><tr><td>c</td></tr></table>", "a b\nc"),
@@ -45,7 +44,7 @@ struct HTMLTextTests {
             "x</p> ", "<a href=\"https://a\">https://a",
         ])
     func linear(_ part: String) {
-        let html = String(repeating: part, count: FederationLimits.documentBytes / 4 / part.utf8.count)
+        let html = String(repeating: part, count: (64 << 10) / part.utf8.count)
         #expect(HTMLText.text(of: html).utf8.count <= 4 * html.utf8.count)
         #expect(HTMLText.text(of: html + "\" ' -->").utf8.count <= 4 * html.utf8.count)
     }

@@ -1,0 +1,48 @@
+import RichText
+import TupleJSON
+
+/// The member `tag` of a note or actor. Only it makes mentions, hashtags and emoji, whatever the text says.
+package struct NoteTags: Hashable, Sendable {
+    package var mentions: [Mention] = []
+    /// Without `#`.
+    package var hashtags: [String] = []
+    package var emoji: [CustomEmoji] = []
+    /// The id of a post that is linked as in FEP-e232.
+    var quote: String?
+
+    package init() {}
+
+    init(_ object: JSON) {
+        let limit = FederationLimits.tags
+        for tag in object["tag"]?.values ?? [] {
+            let name = tag["name"]?.string ?? ""
+            switch tag.types.first {
+            case "Mention" where mentions.count < limit:
+                guard let id = tag["href"]?.address, !mentions.contains(where: { $0.id == id }) else { continue }
+                mentions.append(Mention(id: id, name: Self.handle(name, of: id)))
+            case "Hashtag" where hashtags.count < limit:
+                let word = ReadableText.filter(name).drop { $0 == "#" }.filter { !$0.isWhitespace && $0 != "/" }
+                if (1...200).contains(word.utf8.count), !hashtags.contains(word) { hashtags.append(word) }
+            case "Emoji" where emoji.count < limit:
+                let code = name.filter { $0 != ":" }
+                guard CustomEmoji.isCode(code), !emoji.contains(where: { $0.code == code }),
+                    let url = RemotePerson.link(tag["icon"], type: "image/"), url.utf8.count <= 300
+                else { continue }
+                emoji.append(CustomEmoji(code, url: url))
+            case "Link" where Self.leadsToPost(tag): quote = quote ?? tag["href"]?.address
+            default: continue
+            }
+        }
+    }
+
+    static func leadsToPost(_ link: JSON) -> Bool {
+        Documents.mediaTypes.contains { link["mediaType"]?.string?.hasPrefix($0) == true }
+    }
+
+    /// Instances leave out the host of their own users, and some leave out the name.
+    private static func handle(_ name: String, of id: String) -> String {
+        let host = RemotePerson.host(of: id)
+        let candidates = [name, "\(name)@\(host)", "\(id.split(separator: "/").last ?? "")@\(host)"]
+        return candidates.lazy.compactMap { FullName($0)?.description }.first ?? "?@\(host)"
+    }
+}

@@ -1,0 +1,67 @@
+import TupleJSON
+
+/// The effects of requests to quote or reply, of responses to ours, of pins, and of relays.
+extension Interpreter {
+    func effect(ofRequest activity: IncomingActivity, to interaction: Interaction) -> ActivityEffect {
+        guard let post = known.post(uri: activity.objectID), !post.isRemote, post.isForAll || interaction == .reply,
+            let instrument = activity.instrument, let id = instrument.address,
+            RemoteURL.areOfOneHost(id, activity.actor)
+        else { return .nothing }
+        let note = Note(in: ["object": instrument])
+        guard note.map({ $0.author == activity.actor }) ?? true else { return .nothing }
+        return .apply(.request(interaction, about: post, instrument: id, note))
+    }
+
+    /// The effect of an `Accept` or `Reject` of a local quote or reply; nil for other activities.
+    func effect(ofResponse activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect? {
+        guard ["Accept", "Reject"].contains(activity.type), person != nil else { return nil }
+        // The ids of our requests and of our `Create` begin with that of the post.
+        let id = RemoteURL.document(of: activity.object["instrument"]?.id ?? activity.objectID)
+        guard let post = known.post(uri: id), !post.isRemote else { return nil }
+        let isQuote =
+            activity.objectID == site.quoteRequest(for: post.id)
+            || activity.object.types.contains(Interaction.quote.request)
+        guard activity.type == "Accept" else {
+            return .apply(.response(isQuote ? .quote : .reply, to: post, approval: nil))
+        }
+        guard let approval = activity.result ?? (isQuote ? nil : activity.id),
+            RemoteURL.areOfOneHost(approval, activity.actor)
+        else { return .nothing }
+        return .apply(.response(isQuote ? .quote : .reply, to: post, approval: approval))
+    }
+
+    func effect(ofPin activity: IncomingActivity, by person: RemotePerson?) -> ActivityEffect {
+        // Earlier releases did not store the address of the collection.
+        guard let person, let target = activity.target,
+            person.featured.map({ $0 == target }) ?? target.hasSuffix("/featured"),
+            RemoteURL.areOfOneHost(activity.objectID, person.id)
+        else { return .nothing }
+        return .apply(.pin(uri: activity.objectID, isSet: activity.type == "Add"))
+    }
+
+    /// The effect of an activity that a relay has signed; nil if the usual rules apply.
+    func effect(of activity: IncomingActivity, from relay: Relay, isForwarded: Bool) -> ActivityEffect? {
+        switch activity.type {
+        case "Accept", "Reject":
+            return !isForwarded && activity.objectID == relay.follow
+                ? .apply(.relay(.responded(isAccepted: activity.type == "Accept"))) : nil
+        case "Follow": return !isForwarded && activity.objectID == site.actor ? .apply(.relay(.follows)) : nil
+        case "Announce" where !isForwarded, "Create":
+            guard relay.state == .accepted else { return nil }
+            let isWanted =
+                activity.announced == nil && known.post(uri: activity.objectID) == nil
+                && known.allows(activity.objectID)
+            return isWanted ? .apply(.relay(.offers(activity.objectID))) : .nothing
+        default: return nil
+        }
+    }
+}
+
+/// An activity of a relay to which this site subscribes.
+package enum RelayEvent: Sendable {
+    case responded(isAccepted: Bool)
+    /// The relay follows the instance actor.
+    case follows
+    /// The relay names a post, which must be fetched from its origin.
+    case offers(String)
+}

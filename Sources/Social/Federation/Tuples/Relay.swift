@@ -1,0 +1,72 @@
+import TupleJSON
+import TupleSpace
+
+/// A subscription to a relay, which passes on the public posts of its members: `("relay", host, map)` in the settings.
+package struct Relay: Hashable, Sendable {
+    package enum State: String, Sendable {
+        case pending, accepted, rejected
+    }
+
+    package var inbox: String
+    /// The id of the relay's actor. If the admin gave only the inbox, it is nil until the relay responds.
+    package var actor: String?
+    package var state = State.pending
+    /// The id and the object of our `Follow`. Mastodon's relays are followed as everybody, and Pleroma's as an actor.
+    package private(set) var follow: String
+    private var object: String
+
+    /// - Parameter number: differs from that of earlier subscriptions.
+    package init?(inbox: String, actor: String?, number: UInt64, at site: SiteAddress) {
+        guard RemoteURL.areOfOneHost(inbox, actor ?? inbox) else { return nil }
+        (self.inbox, self.actor) = (inbox, actor)
+        (follow, object) = ("\(site.actor)#relays/\(number)", actor ?? Documents.everybody[0])
+    }
+
+    package var host: String { RemotePerson.host(of: inbox) }
+
+    // MARK: - Activities
+
+    package func subscription(at site: SiteAddress) -> JSON { activity("Follow", follow, .string(object), site) }
+    package func cancellation(at site: SiteAddress) -> JSON {
+        activity("Undo", "\(follow)/undo", subscription(at: site), site)
+    }
+
+    /// Accepts the `Follow` with this id. Pleroma's relays follow their members.
+    package func acceptance(of id: String, at site: SiteAddress) -> JSON {
+        let theirs: JSON = [
+            "id": .string(id), "type": "Follow", "actor": .string(actor ?? ""), "object": .string(site.actor),
+        ]
+        return activity("Accept", "\(follow)/accept", theirs, site)
+    }
+
+    private func activity(_ type: String, _ id: String, _ object: JSON, _ site: SiteAddress) -> JSON {
+        [
+            "id": .string(id), "type": .string(type), "actor": .string(site.actor), "to": [.string(self.object)],
+            "object": object,
+        ]
+    }
+
+    // MARK: - As a tuple
+
+    package var template: Template { Template([.literal(.string("relay")), .literal(.string(host)), .any]) }
+
+    package init?(_ fields: [Value]) {
+        guard fields.count == 3, fields[0].text == "relay", case .map(let entries) = fields[2],
+            let inbox = entries["inbox"]?.text,
+            let state = entries["state"]?.text.flatMap(State.init), let follow = entries["follow"]?.text,
+            let object = entries["object"]?.text
+        else { return nil }
+        (self.inbox, actor, self.state, self.follow, self.object) = (
+            inbox, entries["actor"]?.text, state, follow, object
+        )
+    }
+
+    package var fields: [Value] {
+        let map = Value.map([
+            "inbox": .string(inbox), "actor": actor.map { .string($0) }, "state": .string(state.rawValue),
+            "follow": .string(follow),
+            "object": .string(object),
+        ])
+        return [.string("relay"), .string(host), map]
+    }
+}

@@ -1,0 +1,64 @@
+import Federation
+import TupleSpace
+
+/// A remote author's response to a quote of or a reply to one of their posts.
+struct Approval: Sendable {
+    struct Key: Hashable, Sendable {
+        var interaction: Interaction
+        /// The quote or reply.
+        var post: UInt64
+        /// The quoted or parent post, and its author. Programs could otherwise reuse an approval for another post.
+        var target: UInt64
+        var author: AccountName
+    }
+
+    var key: Key
+    /// The id of the document that proves the approval; empty if the author refused.
+    var id: String
+
+    init(_ id: String, _ key: Key) { (self.id, self.key) = (id, key) }
+
+    init?(_ record: PersonalRecord) {
+        guard record.kind == .approval, record.by.isRemote, record.values.count == 3, let post = record.values[0].id,
+            case .list(let about) = record.values[1], let interaction = about.first?.text.flatMap(Interaction.init),
+            let target = about.last?.id, let id = record.values[2].text
+        else { return nil }
+        self.init(id, Key(interaction: interaction, post: post, target: target, author: record.by))
+    }
+
+    /// The steps that store this response instead of an earlier one.
+    var steps: [Transaction.Step] {
+        let record = PersonalRecord(
+            .approval, by: key.author,
+            [.id(key.post), .list([.string(key.interaction.rawValue), .id(key.target)]), .string(id)])
+        return [
+            .takeIfAny(
+                space: record.kind.space, .init(Template(record.fields.dropLast().map { .literal($0) } + [.any]))),
+            record.written,
+        ]
+    }
+
+    static func template(id: String, by author: AccountName) -> Template {
+        .strings(PersonalRecord.Kind.approval.rawValue, author.text, nil, nil, id)
+    }
+}
+
+/// A local author's approval of a remote quote or reply: `("granted", author, post, token, id of the quote or reply)` in `BlogSpaces.relations`.
+enum GrantedApproval {
+    private static func key(_ token: String, _ post: UInt64, _ author: AccountName) -> [Value] {
+        [.string("granted"), .name(author), .id(post), .string(token)]
+    }
+
+    static func template(_ token: String, about post: UInt64, by author: AccountName) -> Template {
+        Template(key(token, post, author).map { .literal($0) } + [.any])
+    }
+
+    /// The steps that give or withdraw an approval.
+    static func steps(
+        _ isGiven: Bool, _ interaction: Interaction, _ uri: String, about post: UInt64, by author: AccountName
+    ) -> [Transaction.Step] {
+        let fields = key(interaction.token(for: uri), post, author) + [.string(uri)]
+        return [.takeIfAny(space: BlogSpaces.relations, .init(exactly: fields))]
+            + (isGiven ? [.write(fields, to: BlogSpaces.relations)] : [])
+    }
+}

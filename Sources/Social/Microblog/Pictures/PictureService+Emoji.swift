@@ -1,0 +1,93 @@
+import Federation
+import Localization
+import RichText
+import TupleSpace
+
+/// The site's custom emoji. Each is a picture of no user, whose description is its code.
+extension PictureService {
+    static let emojiOwner = AccountName(":emoji:")
+    package static let emojiLimit = 2_000
+    /// Mastodon shows no larger ones.
+    package static let emojiBytes = 256 << 10
+
+    package var emoji: [CustomEmoji] {
+        index.read { $0.media.emoji }.sorted { $0.key < $1.key }.map { CustomEmoji($0, picture: $1) }
+    }
+
+    /// The emoji in an account's profile.
+    package func emoji(of account: Account) -> [CustomEmoji] {
+        guard account.remote == nil else { return account.remoteEmoji }
+        let profile = account.shownProfile
+        return index.read {
+            $0.localEmoji(in: [profile.displayName, profile.note] + profile.fields.flatMap { [$0.name, $0.value] })
+        }
+    }
+
+    /// Makes an emoji of a picture that an admin has just uploaded. The upload itself expires.
+    package func addEmoji(_ code: String, picture: TupleID, by user: SignedInUser) async throws {
+        try database.requireRichPosts()
+        let code = code.trimmed.filter { $0 != ":" }
+        guard CustomEmoji.isCode(code), code.count >= 2, !code.contains("-") else {
+            throw BlogError(
+                .invalid,
+                "A code has 2 to \(CustomEmoji.codeLength.upperBound) letters from A to Z, digits and underscores.")
+        }
+        guard var record = try await image(picture), record.owner == user.name, let files = record.files else {
+            throw BlogError.noRecord
+        }
+        guard files.byteCount <= Self.emojiBytes, index.read({ $0.media.emoji.count }) < Self.emojiLimit else {
+            throw BlogError(
+                .invalid, "A site has at most \(Self.emojiLimit) emoji, each of at most \(Self.emojiBytes >> 10) KB.")
+        }
+        (record.owner, record.description) = (Self.emojiOwner, code)
+        let steps: [Transaction.Step] = [
+            .absent(space: BlogSpaces.media, Self.template(ofEmoji: code)),
+            .write(record.fields(), to: BlogSpaces.media),
+        ]
+        do {
+            try await database.commit(BlogTransaction(for: user, atLeast: .admin, steps))
+        } catch let failure as Failure where failure.code == .statementFailed {
+            throw BlogError(
+                .conflict, "There is an emoji with this code already. Delete it first, or choose another code.")
+        }
+    }
+
+    /// Posts then show the code.
+    package func deleteEmoji(_ code: String, by user: SignedInUser) async throws {
+        try await database.commit(
+            BlogTransaction(
+                for: user, atLeast: .admin, [.takeIfAny(space: BlogSpaces.media, Self.template(ofEmoji: code))]))
+    }
+
+    private static func template(ofEmoji code: String) -> Transaction.TemplateExpression {
+        .init(Template.strings(emojiOwner.text, nil, code, nil, nil, nil))
+    }
+}
+
+extension CustomEmoji {
+    fileprivate init(_ code: String, picture: UInt64) { self.init(code, url: "/media/\(picture)") }
+}
+
+extension BlogIndex.State {
+    fileprivate func localEmoji(in texts: @autoclosure () -> [String]) -> [CustomEmoji] {
+        guard !media.emoji.isEmpty else { return [] }
+        let codes = Set(
+            texts().filter { $0.utf8.count <= 2 * PostRules.messageBytes }.flatMap(CustomEmoji.codes).map(String.init))
+        return codes.compactMap { code in media.emoji[code].map { CustomEmoji(code, picture: $0) } }.sorted {
+            $0.code < $1.code
+        }
+    }
+
+    /// The emoji of a post, and those in the name of a local author.
+    func emoji(in post: Post, _ details: PostDetails) -> [CustomEmoji] {
+        guard post.limited?.remote != nil else {
+            return localEmoji(in: [post.message, details.warning, author(post.user).displayName ?? ""])
+        }
+        guard let emoji = details.remote?.tags.emoji, !emoji.isEmpty, let secret = settings.secret,
+            !federation.refusesPictures(of: post.user)
+        else { return [] }
+        return emoji.map {
+            CustomEmoji($0.code, url: ProxiedPicture($0.url, of: post.id.rawValue).path(secret: secret))
+        }
+    }
+}

@@ -1,0 +1,54 @@
+import ByteCoding
+import Federation
+import TupleSpace
+
+/// A picture, video or sound that stays on its own instance. Our servers proxy it, so that this instance does not learn who sees it.
+package struct RemoteFile: Hashable, Sendable {
+    package var url: String
+    package var kind: MediaKind
+    package var milliseconds: Int?
+    var poster: String?
+    var blurhash: String?
+    var focus: String?
+
+    init?(_ entries: [Value.MapEntry]) {
+        guard let url = entries["url"]?.text else { return nil }
+        (self.url, kind) = (url, entries["kind"]?.text.flatMap(MediaKind.init) ?? .image)
+        (milliseconds, poster) = (entries["duration"]?.int, entries["poster"]?.text)
+        (blurhash, focus) = (entries["blurhash"]?.text, entries["focus"]?.text)
+    }
+
+    fileprivate init(_ file: Note.Attachment, at url: String) {
+        // The proxy fetches only by https.
+        (self.url, kind, milliseconds) = (url, url.hasPrefix("https://") ? file.kind : .unknown, file.milliseconds)
+        (poster, blurhash, focus) = (file.poster, file.blurhash, file.focus.flatMap { $0.utf8.count <= 60 ? $0 : nil })
+    }
+}
+
+extension AttachedPicture {
+    /// If the size is unknown, pages reserve the space that most photos need.
+    init?(_ file: Note.Attachment) {
+        guard let url = file.url, url.hasPrefix("https://") || url.hasPrefix("http://"), url.utf8.count <= 1_024 else {
+            return nil
+        }
+        var hash = StableHash()
+        Array(url.utf8).withUnsafeBytes { hash.mix($0) }
+        self.init(
+            id: TupleID(Account.strangers | hash.value >> 3),
+            description: RemoteText.cut(file.description, toBytes: 4 * FederationLimits.descriptionLength),
+            width: file.size?.width ?? 1_200, height: file.size?.height ?? (file.kind == .video ? 675 : 900))
+        remote = RemoteFile(file, at: url)
+    }
+
+    /// - Parameter secret: the cluster's secret.
+    func proxied(in post: TupleID, of owner: AccountName, _ secret: [UInt8]?) -> ShownPicture? {
+        guard let remote, let secret, owner.isRemote else { return nil }
+        func path(_ url: String) -> String { ProxiedPicture(url, of: post.rawValue).path(secret: secret) }
+        // The middle is the focus if the instance sent nonsense.
+        let focus = remote.focus.flatMap { try? PictureFocus($0) }
+        return ShownPicture(
+            image: self, address: path(remote.url),
+            small: remote.poster.map { .init(address: path($0), width: width, height: height) },
+            blurhash: remote.blurhash, focus: focus, kind: remote.kind, origin: remote.url)
+    }
+}

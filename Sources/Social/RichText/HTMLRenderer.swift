@@ -1,0 +1,176 @@
+/// Makes the HTML of a `FormattedText`, for pages, apps, feeds and other instances. It accepts any spans, and writes only its own elements.
+package struct HTMLRenderer {
+    package enum Layout: Sendable {
+        /// Line breaks stay characters, and the stylesheet shows them.
+        case preserved
+        /// Line breaks become `<p>` and `<br />`.
+        case paragraphs
+    }
+
+    package var layout: Layout
+    /// Whether the HTML is for apps and other instances. Its links then open apart, and show whole addresses.
+    package var isForApps = false
+    /// Whether the reader sees the quoted post, and needs no link to it.
+    package var hidesQuoteLink = false
+    /// The emoji that become pictures. Apps do that themselves.
+    package var emoji: [CustomEmoji] = []
+    private let reference: (FormattedText.Span, String) -> String?
+
+    /// - Parameter reference: makes the HTML of a mention or hashtag from its span and words; nil leaves them as text.
+    package init(_ layout: Layout, reference: @escaping (FormattedText.Span, String) -> String? = { _, _ in nil }) {
+        (self.layout, self.reference) = (layout, reference)
+    }
+
+    package func html(of text: FormattedText) -> String {
+        var spans = text.spans[...]
+        let hasTooMany = !emoji.isEmpty && text.text.utf8.count { $0 == UInt8(ascii: ":") } > 4 * Self.emojiLimit
+        return blocks(text, 0..<text.text.utf8.count, &spans, Context(isLiteral: hasTooMany))
+    }
+
+    package func link(to address: String, _ html: String) -> String {
+        guard FormattedText.isSafe(address) else { return html }
+        return
+            "<a \(isForApps ? "target=\"_blank\" " : "")href=\"\(HTMLText.escaped(address))\" rel=\"nofollow noopener noreferrer\">\(html)</a>"
+    }
+
+    /// Escapes plain text, such as a name, and replaces the codes of emoji.
+    package static func html(of words: String, with emoji: [CustomEmoji]) -> String {
+        guard !emoji.isEmpty else { return HTMLText.escaped(words) }
+        var parts = words.utf8.split(separator: UInt8(ascii: ":"), omittingEmptySubsequences: false).map {
+            Substring($0)
+        }[...]
+        var (html, count) = (HTMLText.escaped(parts.removeFirst()), 0)
+        while let part = parts.popFirst() {
+            if count < emojiLimit, let found = emoji.first(where: { $0.code == part }), let next = parts.popFirst() {
+                let code = HTMLText.escaped(":\(part):")
+                html +=
+                    "<img class=\"emoji\" src=\"\(HTMLText.escaped(found.url))\" alt=\"\(code)\" title=\"\(code)\" loading=\"lazy\">"
+                html += HTMLText.escaped(next)
+                count += 1
+            } else {
+                html += ":" + HTMLText.escaped(part)
+            }
+        }
+        return html
+    }
+
+    /// Each picture takes far more bytes than its code.
+    private static let emojiLimit = 200
+
+    // MARK: - Spans
+
+    private typealias Spans = ArraySlice<FormattedText.Span>
+
+    private struct Context {
+        var depth = 0
+        var parent: FormattedText.Kind?
+        var isLiteral = false
+        var isPreformatted = false
+        var isInLink = false
+    }
+
+    /// Takes the next span within a range, and skips those that do not fit.
+    private func next(_ spans: inout Spans, in range: Range<Int>, _ context: Context) -> FormattedText.Span? {
+        while let span = spans.first, span.range.lowerBound < range.upperBound {
+            spans.removeFirst()
+            if span.range.lowerBound >= range.lowerBound, context.depth <= FormattedText.depthLimit {
+                return .init(span.kind, span.range.clamped(to: range), target: span.target)
+            }
+        }
+        return nil
+    }
+
+    /// Renders content that may have paragraphs and blocks.
+    private func blocks(_ text: FormattedText, _ range: Range<Int>, _ spans: inout Spans, _ context: Context) -> String
+    {
+        var (html, run, place) = ("", "", range.lowerBound)
+        var isTrimmed = context.parent != nil
+        while let span = next(&spans, in: place..<range.upperBound, context) {
+            run += words(text[place..<span.range.lowerBound], context)
+            let element = element(text, span, &spans, context)
+            if span.kind.isBlock {
+                html += paragraphs(run, isTrimmed: true, context) + element
+                run = ""
+            } else {
+                run += layout == .paragraphs ? element.replacing("\n", with: "<br />") : element
+            }
+            isTrimmed = isTrimmed || span.kind.isBlock || span.kind == .quoteLink
+            place = span.range.upperBound
+        }
+        return html + paragraphs(run + words(text[place..<range.upperBound], context), isTrimmed: isTrimmed, context)
+    }
+
+    /// - Parameter isTrimmed: whether the line breaks at the ends only separate blocks.
+    private func paragraphs(_ html: String, isTrimmed: Bool, _ context: Context) -> String {
+        let isBare = layout == .preserved || context.parent == .item || context.parent == .list
+        guard html.utf8.contains(UInt8(ascii: "\n")) else { return isBare || html.isEmpty ? html : "<p>\(html)</p>" }
+        if layout == .preserved, !isTrimmed { return html }
+        // Several empty lines make one gap.
+        let lines = html.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map {
+            Substring($0)
+        }
+        let lineBreak = layout == .preserved ? "\n" : "<br />"
+        let paragraphs = lines.split(whereSeparator: \.isEmpty).map { $0.joined(separator: lineBreak) }
+        return isBare ? paragraphs.joined(separator: lineBreak + lineBreak) : paragraphs.map { "<p>\($0)</p>" }.joined()
+    }
+
+    private func inline(_ text: FormattedText, _ range: Range<Int>, _ spans: inout Spans, _ context: Context) -> String
+    {
+        var (html, place) = ("", range.lowerBound)
+        while let span = next(&spans, in: place..<range.upperBound, context) {
+            guard !span.kind.isBlock else { continue }
+            html += words(text[place..<span.range.lowerBound], context) + element(text, span, &spans, context)
+            place = span.range.upperBound
+        }
+        return html + words(text[place..<range.upperBound], context)
+    }
+
+    private func words(_ words: String, _ context: Context) -> String {
+        ReadableText.filter(Self.html(of: words, with: context.isLiteral ? [] : emoji))
+    }
+
+    private func element(_ text: FormattedText, _ span: FormattedText.Span, _ spans: inout Spans, _ outer: Context)
+        -> String
+    {
+        var context = outer
+        (context.depth, context.parent) = (outer.depth + 1, span.kind)
+        context.isLiteral =
+            outer.isLiteral || span.kind == .code || span.kind == .preformatted
+            || span.kind == .link && span.target.isEmpty
+        context.isPreformatted = outer.isPreformatted || span.kind == .preformatted
+        context.isInLink = outer.isInLink || span.kind == .link
+        let isContainer = span.kind == .list || span.kind == .item || span.kind == .quotation
+        let html = isContainer ? blocks(text, span.range, &spans, context) : inline(text, span.range, &spans, context)
+        func within(_ name: String) -> String { html.isEmpty ? "" : "<\(name)>\(html)</\(name)>" }
+        switch span.kind {
+        case .fallback: return ""
+        case .link:
+            let address = text.address(of: span)
+            // A long address would take several lines on a phone. The host always stays.
+            let shown = max(45, address.prefix(8).count + address.dropFirst(8).prefix { $0 != "/" }.count)
+            let isLong = !isForApps && span.target.isEmpty && address.count > shown + 15
+            return outer.isInLink
+                ? html : link(to: address, isLong ? HTMLText.escaped(address.prefix(shown)) + "…" : html)
+        case .mention, .hashtag: return outer.isInLink ? html : reference(span, text[span.range]) ?? html
+        case .quoteLink:
+            return !hidesQuoteLink ? html : layout == .preserved ? "" : "<span class=\"quote-inline\">\(html)</span>"
+        case .code: return outer.isPreformatted ? html : within("code")
+        case .bold: return within("strong")
+        case .italic: return within("em")
+        case .underline: return within("u")
+        case .struck: return within("del")
+        case .superscript: return within("sup")
+        case .subscript: return within("sub")
+        case .ruby: return within("ruby")
+        case .rubyText: return within("rt")
+        case .quotation: return within("blockquote")
+        case .preformatted: return "<pre><code>\(html)</code></pre>"
+        // A heading would become part of the page's outline.
+        case .heading: return "<p>\(within("strong"))</p>"
+        // An item outside a list would end the item of the page that has the post.
+        case .item: return outer.parent == .list ? "<li>\(html)</li>" : "<ul><li>\(html)</li></ul>"
+        case .list:
+            return Int(span.target).map { $0 == 1 ? within("ol") : "<ol start=\"\($0)\">\(html)</ol>" } ?? within("ul")
+        }
+    }
+}

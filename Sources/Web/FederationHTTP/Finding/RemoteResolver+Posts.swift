@@ -1,0 +1,112 @@
+import TupleSpace
+import Federation
+import Microblog
+import RichText
+
+/// Fetches the people and posts to which a remote post refers, in the background.
+extension RemoteResolver {
+    /// The unknown actors that are fetched for one post.
+    private static let mentionLimit = 20
+
+    /// Begins the work that follows an applied activity.
+    /// - Returns: false if the activity must come again, because there is too much such work.
+    func complete(_ activity: VerifiedActivity, at site: SiteAddress) -> Bool {
+        switch activity.kind {
+        case .post(let note, let parent):
+            if parent == nil, let uri = note.inReplyTo, federation.isFollowed(federation.identify(activity.person).name)
+            {
+                complete(above: uri, at: site)
+            }
+            resolveReferences(in: note, at: site)
+        case .edit(let note), .request(_, _, _, let note?): resolveReferences(in: note, at: site)
+        case .boostNote(let fetched): resolveReferences(in: fetched.note, at: site)
+        case .pin(let uri, isSet: true) where federation.post(uri: uri) == nil:
+            references.begin("pin \(uri)", at: activity.person.host) { [self] in
+                guard let fetched = await store(uri, at: site) else { return true }
+                resolveReferences(in: fetched.note, at: site)
+                return await microblog.inbox.apply(activity) == .done
+            }
+        case .relay(.offers(let uri)):
+            guard !relayed.isFull else { return false }
+            relayed.begin(uri, at: RemotePerson.host(of: uri)) { [self] in
+                guard let fetched = await store(uri, isRelayed: true, at: site) else { return false }
+                resolveQuote(in: fetched.note, at: site)
+                return true
+            }
+        case .relay(.follows):
+            guard let relay = federation.relay(at: activity.person.host) else { break }
+            background.begin("relay \(activity.id)", at: relay.host) { [self] in
+                await send(relay.acceptance(of: activity.id, at: site), to: relay.inbox)
+            }
+        default: break
+        }
+        return true
+    }
+
+    /// Fetches the mentioned actors and the quoted post of a stored note.
+    func resolveReferences(in note: Note, at site: SiteAddress) {
+        guard federation.post(uri: note.id) != nil else { return }
+        for id in note.tags.mentions.map(\.id).filter({ federation.allows($0) && federation.person(id: $0) == nil })
+            .prefix(Self.mentionLimit)
+        {
+            mentions.begin("actor \(id)", at: RemotePerson.host(of: id)) { [self] in
+                let found = await client.find(ActorResolver(id: id, now: microblog.clock.now), at: site)
+                guard let person = found.person, !federation.refuses(person) else { return !found.isSilent }
+                await microblog.log.attempt(to: "store a remote user") {
+                    try await microblog.inbox.store(mentioned: person)
+                }
+                return true
+            }
+        }
+        resolveQuote(in: note, at: site)
+    }
+
+    /// If the queue is full, the quote stays a link until somebody opens the post.
+    private func resolveQuote(in note: Note, at site: SiteAddress) {
+        guard let quoted = note.quote, microblog.inbox.lacksQuote(note) else { return }
+        references.begin("quote \(note.id) \(quoted) \(note.quoteApproval ?? "")", at: RemotePerson.host(of: quoted)) {
+            [self] in
+            await verify(note, quoting: quoted, at: site)
+            return true
+        }
+    }
+
+    /// The quoted post's own references are not followed, so a chain of quotes ends here.
+    private func verify(_ note: Note, quoting uri: String, at site: SiteAddress) async {
+        if federation.post(uri: uri) == nil,
+            note.quoteApproval != nil || RemotePerson.host(of: uri) == RemotePerson.host(of: note.id)
+        {
+            _ = await store(uri, at: site)
+        }
+        var isApproved = false
+        if let id = note.quoteApproval, federation.allows(id),
+            let author = federation.post(uri: uri).flatMap({ federation.person(AccountName($0.author)) })
+        {
+            isApproved = Interaction.quote.isApproval(
+                await client.get(Fetch(.document, id), at: site), id, of: note.id, about: uri, by: author.id)
+        }
+        await microblog.log.attempt(to: "store a remote quote") {
+            try await microblog.inbox.linkQuote(in: note, isApproved: isApproved)
+        }
+    }
+
+    private func store(_ uri: String, isRelayed: Bool = false, at site: SiteAddress) async -> FetchedNote? {
+        guard case .found(var fetched) = await client.find(NoteSearch(uri, now: microblog.clock.now), at: site) else {
+            return nil
+        }
+        fetched.isRelayed = isRelayed
+        await microblog.log.attempt(to: "store a remote post") { try await microblog.inbox.store([fetched]) }
+        return fetched
+    }
+
+    /// Fetches the present numbers of a post that a local user looks at, and tries its references again.
+    func beginRefresh(ofPost uri: String, at site: SiteAddress) -> Task<Void, Never>? {
+        background.begin("post \(uri)", at: RemotePerson.host(of: uri)) { [self] in
+            guard case .found(let fetched) = await client.find(NoteSearch(uri, now: microblog.clock.now), at: site)
+            else { return false }
+            await microblog.log.attempt(to: "store a remote post") { try await microblog.inbox.refresh(fetched) }
+            resolveReferences(in: fetched.note, at: site)
+            return true
+        }
+    }
+}

@@ -1,0 +1,56 @@
+import MicroblogHTTP
+import Federation
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Microblog
+import NIOCore
+
+/// Serves remote pictures, video and audio under our own addresses, so that other instances do not learn who looks at them.
+struct MediaProxy: Sendable {
+
+    let microblog: Microblog
+    let media: RemoteMedia
+
+    func respond(to context: RequestContext) async throws -> Response {
+        let secret = try await microblog.database.clusterSecret()
+        guard
+            let wanted = ProxiedPicture(
+                context.parameter("url"), signature: context.parameter("signature"), secret: secret),
+            let visibility = try await microblog.federation.visibility(of: wanted)
+        else { throw APIError(.notFound, "not-found", "there is no such picture") }
+        guard let file = await media.file(at: wanted.url) else { return Self.unavailable }
+        let tag = "\"\(file.name(ofPiece: 0).prefix(24))\""
+        var headers: HTTPFields = [
+            .cacheControl: "\(visibility.isClosed ? "private" : "public"), max-age=86400", .eTag: tag,
+            .acceptRanges: "bytes",
+            .contentSecurityPolicy: "default-src 'none'; sandbox", .accessControlAllowOrigin: "*",
+        ]
+        if context.knows(tag) { return Response(status: .notModified, headers: headers) }
+        let asked = context.request.headers
+        var range = 0..<file.length
+        switch ByteRange(asked[.ifRange] ?? tag == tag ? asked[.range] : nil, length: file.length) {
+        case .whole: break
+        case .unsatisfiable:
+            return Response(status: .rangeNotSatisfiable, headers: [.contentRange: "bytes */\(file.length)"])
+        case .part(let part):
+            range = part
+            headers[.contentRange] = "bytes \(part.lowerBound)-\(part.upperBound - 1)/\(file.length)"
+        }
+        guard await media.bytes(range.prefix(1), of: file) != nil else { return Self.unavailable }
+        headers[.contentType] = file.type
+        let body = context.fileBody(range, inPartsOf: 16 << 10) { part in
+            guard let bytes = await media.bytes(part, of: file) else {
+                throw APIError(.badGateway, "silence", "a remote file has changed, or its host does not respond")
+            }
+            return bytes
+        }
+        return Response(
+            status: headers[.contentRange] == nil ? .ok : .partialContent, headers: headers, body: body)
+    }
+
+    private static var unavailable: Response {
+        Response(status: .notFound, headers: [.cacheControl: "public, max-age=60"])
+    }
+
+}

@@ -1,0 +1,33 @@
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+
+/// The federated timeline: the public posts of this site and of all others that it knows. Visitors do not get it.
+extension WebPages {
+    private static let path = "/federated"
+
+    func addFederatedTimeline(to routes: inout Routes) {
+        onPage(&routes, Self.path, needs: .user) { context, viewer, user in
+            let (path, say) = (Self.path, viewer.say)
+            let found = try await TimelinePage(
+                .some(PostConditions(from: .any)), try Self.page(context), microblog, user.name)
+            var view = TimelineView(
+                frame: await frame(say("All instances"), at: path, viewer, place: .everyone), heading: say("Everyone"),
+                emptyText: say("Nobody has said anything yet. You could be the first."), newestURL: path,
+                posts: try await list(found.statuses, back: Self.address(context), viewer, in: .public),
+                newerURL: found.hasNewer ? found.newest.map { "\(path)?after=\($0)" } ?? path : nil,
+                olderURL: found.hasOlder ? found.oldest.map { "\(path)?before=\($0)" } : nil)
+            view.scopes = Self.scopes(at: path, viewer)
+            return page(view, template: "timeline")
+        }
+    }
+
+    /// The tabs between the local and the federated timeline; nil if the viewer has only the first.
+    static func scopes(at current: String, _ viewer: Viewer) -> TimelineView.Scopes? {
+        guard viewer.user != nil, viewer.isFederated else { return nil }
+        let tabs = [("/", viewer.say("This site")), (path, viewer.say("All instances"))]
+        return .init(tabs: tabs.map { PageTab(url: $0, label: $1, isCurrent: $0 == current) })
+    }
+}

@@ -1,0 +1,62 @@
+import Federation
+@testable import Microblog
+import RichText
+import Testing
+import TupleJSON
+import TupleSpace
+
+@Suite("Rules for rich posts")
+struct RichPostRuleTests {
+    @Test("the spans that a local program writes are ignored")
+    func forgedSpans() async throws {
+        try await TestMicroblog.use { test in
+            var (content, details) = (RemoteContent(), PostDetails())
+            content.spans = [.init(.link, 0..<4, target: "https://b.example/trap")]
+            details.remote = content
+            details.language = "de"
+            let tuple = Post.tuple(user: "mallory", topic: "money", message: "bank")
+            let id = try await test.raw("mallory").write(tuple, to: BlogSpaces.posts, key: nil).id
+            let fact = Fact.details(by: "mallory", post: id.rawValue, details)
+            _ = try await test.raw("mallory").write(Tuple(fact.fields), to: fact.space, key: nil)
+            _ = try await test.microblog.database.catchUp(.linearizable)
+            let post = try await test.microblog.timelines.status(id, for: "bob").original.post
+            #expect(post.details.language == "de")
+            #expect(post.body == FormattedText("bank"))
+        }
+    }
+
+    @Test("a restricted topic has no remote posts")
+    func restrictedTopic() async throws {
+        try await FederatedMicroblog.use { site in
+            let tag: JSON = ["type": "Hashtag", "name": "#News"]
+            let post = try await site.deliver(try FederatedMicroblog.note("hi", tags: [tag]))
+            func listed() async throws -> [TupleID] {
+                try await site.blog.timelines.statuses(.topic("news"), StatusPage(), for: "bob").statuses.map(\.id)
+            }
+            #expect(try await listed() == [post])
+            var rights = TopicRights()
+            rights.isRestricted = true
+            try await site.blog.site.setRights(rights, of: "news", by: site.alice)
+            #expect(try await listed().isEmpty)
+        }
+    }
+
+    @Test("feature level 8 refuses the data that older servers would drop")
+    func olderServers() async throws {
+        try await TestMicroblog.use({ $0.featureLevel = { 8 } }) { test in
+            let (blog, alice) = (test.microblog, try await test.signIn("alice"))
+            var drafts = [Draft(message: "a"), Draft(message: "b")]
+            drafts[0].details.isMarkdown = true
+            drafts[1].details.replyPolicy = .followers
+            for draft in drafts { await expectProblem(.notReady) { _ = try await blog.posts.post(draft, as: alice) } }
+            var site = blog.site.current
+            site.postLength = 501
+            await expectProblem(.notReady) { try await blog.site.setSite(site, by: alice) }
+            await expectProblem(.notReady) { try await blog.pictures.addEmoji("fern", picture: TupleID(1), by: alice) }
+            await expectProblem(.notReady) {
+                try await blog.federationAdmin.subscribe(toRelay: "https://b.example/inbox", by: alice)
+            }
+            _ = try await blog.posts.post(Draft(message: "plain"), as: alice)
+        }
+    }
+}
