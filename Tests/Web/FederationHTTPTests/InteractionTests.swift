@@ -144,7 +144,7 @@ struct InteractionTests {
             try await both.arrival("Create", ["object.inReplyTo": "\(notes)/9"])
             try await both.expect("statuses/\(manual)", ["replies_count": "0"])
             try await both.send("Accept", "\(posts)/\(reply)", #","result":"\#(approval)""#)
-            try await both.arrival("Update", ["object.replyAuthorization": approval])
+            try await both.arrival("Create", ["object.replyAuthorization": approval])
             try await both.expect("statuses/\(manual)", ["replies_count": "1"])
         }
     }

@@ -102,7 +102,10 @@ struct SiteDocuments: Sendable {
         (note.emoji, note.poll, note.counts) = (
             absolute(post.emoji), post.poll.map(poll), (post.favourites, post.boosts)
         )
-        (note.quoteRule, note.replyRule) = (post.quotePolicy.rule, post.details.replyPolicy.rule)
+        // A policy names the public, which a closed post must never do. The inbox still checks its replies.
+        if !post.visibility.isClosed {
+            (note.quoteRule, note.replyRule) = (post.quotePolicy.rule, post.details.replyPolicy.rule)
+        }
         try await microblog.outbox.addApprovals(to: &note, at: site)
         return note
     }
