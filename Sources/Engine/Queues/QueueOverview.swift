@@ -152,7 +152,7 @@ extension QueueActions {
         try await store.readAll(Self.given, from: spaces.failed, page: page).tuples.compactMap { FailedJob($0) }
     }
 
-    /// Where the last attempt of a job failed; empty if that is not known.
+    /// The traceback of the last failed attempt; empty if that is not known.
     package func traceback(of id: TupleID) async throws(Failure) -> String {
         try await FailedAttempt.last(of: id, in: spaces, of: store)?.traceback ?? ""
     }

@@ -1,7 +1,7 @@
 import RichText
 import TupleJSON
 
-/// The member `tag` of a note or actor. Only it makes mentions, hashtags and emoji, whatever the text says.
+/// The member `tag` of a note or actor. Mentions, hashtags and emoji come from here, whatever the text says.
 package struct NoteTags: Hashable, Sendable {
     package var mentions: [Mention] = []
     /// Without `#`.

@@ -34,7 +34,7 @@ final class RemoteMedia: Sendable {
             directory: directory.map { "\($0)/remote-pictures/videos" }, limit: Int(FederationLimits.pictureBytes / 2))
     }
 
-    /// Removes old pieces until the task is cancelled.
+    /// Removes old pieces until the task is cancelled. They expire after days, so an hourly check is enough.
     func run() async {
         repeat {
             for cache in [pictures, videos] { cache.expire() }
