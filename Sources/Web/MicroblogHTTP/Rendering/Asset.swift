@@ -47,7 +47,8 @@ package struct Asset: Sendable {
     package static let all = [script, bird, manifest, icon, smallIcon, thumbnail]
 
     /// The stylesheet. Every page contains it, so that a browser can paint the page without another request.
-    package static let style = PageStyle.packed(String(decoding: Resource.bytes("starling.css"), as: UTF8.self))
+    package static let style = PageStyle.packed(
+        String(decoding: ["starling.css", "composer.css"].flatMap { Resource.bytes($0) }, as: UTF8.self))
     /// The stylesheet's digest for the content security policy.
     package static let styleDigest = Base64.encode(SHA256.hash(Array(style.utf8)))
 

@@ -1,0 +1,271 @@
+// The templates of the pages.
+#include "tables.h"
+
+static const unsigned char about_mustache[] = {
+#embed "Templates/about.mustache"
+};
+static const unsigned char account_mustache[] = {
+#embed "Templates/account.mustache"
+};
+static const unsigned char admin_mustache[] = {
+#embed "Templates/admin.mustache"
+};
+static const unsigned char adminlog_mustache[] = {
+#embed "Templates/adminlog.mustache"
+};
+static const unsigned char adminpeople_mustache[] = {
+#embed "Templates/adminpeople.mustache"
+};
+static const unsigned char adminperson_mustache[] = {
+#embed "Templates/adminperson.mustache"
+};
+static const unsigned char admintabs_mustache[] = {
+#embed "Templates/admintabs.mustache"
+};
+static const unsigned char admintopics_mustache[] = {
+#embed "Templates/admintopics.mustache"
+};
+static const unsigned char answer_mustache[] = {
+#embed "Templates/answer.mustache"
+};
+static const unsigned char backups_mustache[] = {
+#embed "Templates/backups.mustache"
+};
+static const unsigned char cluster_mustache[] = {
+#embed "Templates/cluster.mustache"
+};
+static const unsigned char clusterfigures_mustache[] = {
+#embed "Templates/clusterfigures.mustache"
+};
+static const unsigned char code_mustache[] = {
+#embed "Templates/code.mustache"
+};
+static const unsigned char collection_mustache[] = {
+#embed "Templates/collection.mustache"
+};
+static const unsigned char collectionfields_mustache[] = {
+#embed "Templates/collectionfields.mustache"
+};
+static const unsigned char collectionitem_mustache[] = {
+#embed "Templates/collectionitem.mustache"
+};
+static const unsigned char collections_mustache[] = {
+#embed "Templates/collections.mustache"
+};
+static const unsigned char editcollection_mustache[] = {
+#embed "Templates/editcollection.mustache"
+};
+static const unsigned char compose_mustache[] = {
+#embed "Templates/compose.mustache"
+};
+static const unsigned char conversation_mustache[] = {
+#embed "Templates/conversation.mustache"
+};
+static const unsigned char data_mustache[] = {
+#embed "Templates/data.mustache"
+};
+static const unsigned char devices_mustache[] = {
+#embed "Templates/devices.mustache"
+};
+static const unsigned char emoji_mustache[] = {
+#embed "Templates/emoji.mustache"
+};
+static const unsigned char error_mustache[] = {
+#embed "Templates/error.mustache"
+};
+static const unsigned char embed_mustache[] = {
+#embed "Templates/embed.mustache"
+};
+static const unsigned char embedding_mustache[] = {
+#embed "Templates/embedding.mustache"
+};
+static const unsigned char filter_mustache[] = {
+#embed "Templates/filter.mustache"
+};
+static const unsigned char filters_mustache[] = {
+#embed "Templates/filters.mustache"
+};
+static const unsigned char follows_mustache[] = {
+#embed "Templates/follows.mustache"
+};
+static const unsigned char form_mustache[] = {
+#embed "Templates/form.mustache"
+};
+static const unsigned char hidden_mustache[] = {
+#embed "Templates/hidden.mustache"
+};
+static const unsigned char history_mustache[] = {
+#embed "Templates/history.mustache"
+};
+static const unsigned char import_mustache[] = {
+#embed "Templates/import.mustache"
+};
+static const unsigned char importstate_mustache[] = {
+#embed "Templates/importstate.mustache"
+};
+static const unsigned char invitations_mustache[] = {
+#embed "Templates/invitations.mustache"
+};
+static const unsigned char layout_mustache[] = {
+#embed "Templates/layout.mustache"
+};
+static const unsigned char list_mustache[] = {
+#embed "Templates/list.mustache"
+};
+static const unsigned char listfields_mustache[] = {
+#embed "Templates/listfields.mustache"
+};
+static const unsigned char lists_mustache[] = {
+#embed "Templates/lists.mustache"
+};
+static const unsigned char messages_mustache[] = {
+#embed "Templates/messages.mustache"
+};
+static const unsigned char moderation_mustache[] = {
+#embed "Templates/moderation.mustache"
+};
+static const unsigned char moving_mustache[] = {
+#embed "Templates/moving.mustache"
+};
+static const unsigned char newcomer_mustache[] = {
+#embed "Templates/newcomer.mustache"
+};
+static const unsigned char notifications_mustache[] = {
+#embed "Templates/notifications.mustache"
+};
+static const unsigned char password_mustache[] = {
+#embed "Templates/password.mustache"
+};
+static const unsigned char person_mustache[] = {
+#embed "Templates/person.mustache"
+};
+static const unsigned char personlists_mustache[] = {
+#embed "Templates/personlists.mustache"
+};
+static const unsigned char postform_mustache[] = {
+#embed "Templates/postform.mustache"
+};
+static const unsigned char preferences_mustache[] = {
+#embed "Templates/preferences.mustache"
+};
+static const unsigned char federation_mustache[] = {
+#embed "Templates/federation.mustache"
+};
+static const unsigned char queues_mustache[] = {
+#embed "Templates/queues.mustache"
+};
+static const unsigned char relation_mustache[] = {
+#embed "Templates/relation.mustache"
+};
+static const unsigned char relays_mustache[] = {
+#embed "Templates/relays.mustache"
+};
+static const unsigned char scheduled_mustache[] = {
+#embed "Templates/scheduled.mustache"
+};
+static const unsigned char search_mustache[] = {
+#embed "Templates/search.mustache"
+};
+static const unsigned char settings_mustache[] = {
+#embed "Templates/settings.mustache"
+};
+static const unsigned char site_mustache[] = {
+#embed "Templates/site.mustache"
+};
+static const unsigned char someone_mustache[] = {
+#embed "Templates/someone.mustache"
+};
+static const unsigned char spaces_mustache[] = {
+#embed "Templates/spaces.mustache"
+};
+static const unsigned char storage_mustache[] = {
+#embed "Templates/storage.mustache"
+};
+static const unsigned char suggestions_mustache[] = {
+#embed "Templates/suggestions.mustache"
+};
+static const unsigned char thread_mustache[] = {
+#embed "Templates/thread.mustache"
+};
+static const unsigned char timeline_mustache[] = {
+#embed "Templates/timeline.mustache"
+};
+static const unsigned char topicitem_mustache[] = {
+#embed "Templates/topicitem.mustache"
+};
+static const unsigned char topicrights_mustache[] = {
+#embed "Templates/topicrights.mustache"
+};
+static const unsigned char offline_mustache[] = {
+#embed "Templates/offline.mustache"
+};
+
+const struct web_resource web_templates[] = {
+    {"about.mustache", about_mustache, sizeof about_mustache},
+    {"account.mustache", account_mustache, sizeof account_mustache},
+    {"admin.mustache", admin_mustache, sizeof admin_mustache},
+    {"adminlog.mustache", adminlog_mustache, sizeof adminlog_mustache},
+    {"adminpeople.mustache", adminpeople_mustache, sizeof adminpeople_mustache},
+    {"adminperson.mustache", adminperson_mustache, sizeof adminperson_mustache},
+    {"admintabs.mustache", admintabs_mustache, sizeof admintabs_mustache},
+    {"admintopics.mustache", admintopics_mustache, sizeof admintopics_mustache},
+    {"answer.mustache", answer_mustache, sizeof answer_mustache},
+    {"backups.mustache", backups_mustache, sizeof backups_mustache},
+    {"cluster.mustache", cluster_mustache, sizeof cluster_mustache},
+    {"clusterfigures.mustache", clusterfigures_mustache, sizeof clusterfigures_mustache},
+    {"code.mustache", code_mustache, sizeof code_mustache},
+    {"collection.mustache", collection_mustache, sizeof collection_mustache},
+    {"collectionfields.mustache", collectionfields_mustache, sizeof collectionfields_mustache},
+    {"collectionitem.mustache", collectionitem_mustache, sizeof collectionitem_mustache},
+    {"collections.mustache", collections_mustache, sizeof collections_mustache},
+    {"editcollection.mustache", editcollection_mustache, sizeof editcollection_mustache},
+    {"compose.mustache", compose_mustache, sizeof compose_mustache},
+    {"conversation.mustache", conversation_mustache, sizeof conversation_mustache},
+    {"data.mustache", data_mustache, sizeof data_mustache},
+    {"devices.mustache", devices_mustache, sizeof devices_mustache},
+    {"emoji.mustache", emoji_mustache, sizeof emoji_mustache},
+    {"error.mustache", error_mustache, sizeof error_mustache},
+    {"embed.mustache", embed_mustache, sizeof embed_mustache},
+    {"embedding.mustache", embedding_mustache, sizeof embedding_mustache},
+    {"filter.mustache", filter_mustache, sizeof filter_mustache},
+    {"filters.mustache", filters_mustache, sizeof filters_mustache},
+    {"follows.mustache", follows_mustache, sizeof follows_mustache},
+    {"form.mustache", form_mustache, sizeof form_mustache},
+    {"hidden.mustache", hidden_mustache, sizeof hidden_mustache},
+    {"history.mustache", history_mustache, sizeof history_mustache},
+    {"import.mustache", import_mustache, sizeof import_mustache},
+    {"importstate.mustache", importstate_mustache, sizeof importstate_mustache},
+    {"invitations.mustache", invitations_mustache, sizeof invitations_mustache},
+    {"layout.mustache", layout_mustache, sizeof layout_mustache},
+    {"list.mustache", list_mustache, sizeof list_mustache},
+    {"listfields.mustache", listfields_mustache, sizeof listfields_mustache},
+    {"lists.mustache", lists_mustache, sizeof lists_mustache},
+    {"messages.mustache", messages_mustache, sizeof messages_mustache},
+    {"moderation.mustache", moderation_mustache, sizeof moderation_mustache},
+    {"moving.mustache", moving_mustache, sizeof moving_mustache},
+    {"newcomer.mustache", newcomer_mustache, sizeof newcomer_mustache},
+    {"notifications.mustache", notifications_mustache, sizeof notifications_mustache},
+    {"password.mustache", password_mustache, sizeof password_mustache},
+    {"person.mustache", person_mustache, sizeof person_mustache},
+    {"personlists.mustache", personlists_mustache, sizeof personlists_mustache},
+    {"postform.mustache", postform_mustache, sizeof postform_mustache},
+    {"preferences.mustache", preferences_mustache, sizeof preferences_mustache},
+    {"federation.mustache", federation_mustache, sizeof federation_mustache},
+    {"queues.mustache", queues_mustache, sizeof queues_mustache},
+    {"relation.mustache", relation_mustache, sizeof relation_mustache},
+    {"relays.mustache", relays_mustache, sizeof relays_mustache},
+    {"scheduled.mustache", scheduled_mustache, sizeof scheduled_mustache},
+    {"search.mustache", search_mustache, sizeof search_mustache},
+    {"settings.mustache", settings_mustache, sizeof settings_mustache},
+    {"site.mustache", site_mustache, sizeof site_mustache},
+    {"someone.mustache", someone_mustache, sizeof someone_mustache},
+    {"spaces.mustache", spaces_mustache, sizeof spaces_mustache},
+    {"storage.mustache", storage_mustache, sizeof storage_mustache},
+    {"suggestions.mustache", suggestions_mustache, sizeof suggestions_mustache},
+    {"thread.mustache", thread_mustache, sizeof thread_mustache},
+    {"timeline.mustache", timeline_mustache, sizeof timeline_mustache},
+    {"topicitem.mustache", topicitem_mustache, sizeof topicitem_mustache},
+    {"topicrights.mustache", topicrights_mustache, sizeof topicrights_mustache},
+    {"offline.mustache", offline_mustache, sizeof offline_mustache},
+};
+const size_t web_template_count = sizeof web_templates / sizeof *web_templates;
