@@ -99,7 +99,8 @@ struct FederationMaintenance: BlogService {
 
     private func makeKey() async throws {
         guard index.read({ $0.federation.key == nil }) else { return }
-        let thread = BackgroundThread(named: "federation key", limit: 1)
+        // Nothing federates without the key, and a thread of low priority takes minutes on a busy machine.
+        let thread = BackgroundThread(named: "federation key", limit: 1, niceness: 0)
         guard let key = try await thread.run({ SigningKey.make() }) else { return }
         let sealed = key.sealed(try await database.clusterSecret())
         do {
