@@ -103,6 +103,12 @@ static const unsigned char copy_js[] = {
 static const unsigned char once_js[] = {
 #embed "Assets/Script/once.js"
 };
+static const unsigned char posts_js[] = {
+#embed "Assets/Script/posts.js"
+};
+static const unsigned char settings_css[] = {
+#embed "Assets/settings.css"
+};
 static const unsigned char worker_js[] = {
 #embed "Assets/Script/worker.js"
 };
@@ -169,6 +175,8 @@ const struct web_resource web_assets[] = {
     {"cluster.js", cluster_js, sizeof cluster_js},
     {"copy.js", copy_js, sizeof copy_js},
     {"once.js", once_js, sizeof once_js},
+    {"posts.js", posts_js, sizeof posts_js},
+    {"settings.css", settings_css, sizeof settings_css},
     {"worker.js", worker_js, sizeof worker_js},
     {"starling-192.png", starling_192_png, sizeof starling_192_png},
     {"common-passwords.txt", common_passwords_txt, sizeof common_passwords_txt},

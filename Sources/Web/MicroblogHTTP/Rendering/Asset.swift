@@ -49,6 +49,9 @@ package struct Asset: Sendable {
     /// The stylesheet. Every page contains it, so that a browser can paint the page without another request.
     package static let style = PageStyle.packed(
         String(decoding: ["starling.css", "composer.css"].flatMap { Resource.bytes($0) }, as: UTF8.self))
+    /// The stylesheet of the post form, which contains it.
+    package static let composerStyle = PageStyle.packed(String(decoding: Resource.bytes("composer.css"), as: UTF8.self))
+    package static let composerStyleDigest = Base64.encode(SHA256.hash(Array(composerStyle.utf8)))
     /// The stylesheet's digest for the content security policy.
     package static let styleDigest = Base64.encode(SHA256.hash(Array(style.utf8)))
 

@@ -6,7 +6,7 @@ package enum PageScript {
     package static let modules = [
         "texts", "times", "menus", "retries", "lost", "renew", "live", "pictures", "drafts", "compose", "elsewhere",
         "names",
-        "send", "marks", "gallery", "keys", "cluster", "copy", "once", "previews",
+        "send", "marks", "gallery", "keys", "cluster", "copy", "once", "previews", "posts",
     ]
 
     static let bytes = file(of: modules)

@@ -13,6 +13,8 @@ struct PostFormView: Sendable {
         var isFixed: Bool
     }
 
+    /// The end of all element ids. Each further form on a page needs its own.
+    var suffix = ""
     var key: String
     var back: String
     var user = ""
@@ -73,6 +75,9 @@ struct PostFormView: Sendable {
     var token = ""
     /// Whether the form asks for the author's name.
     var asksForName = true
+
+    /// The style and the script that only pages with this form need, as HTML.
+    static func assets(in language: Language) -> String { "<style>\(Asset.composerStyle)</style>" }
 
     /// A random key with 128 bits.
     static func newKey() -> String {

@@ -35,15 +35,13 @@ extension WebPages {
                 // If the parent post is gone or hidden from the user, the new post is not a reply. Other errors are
                 // thrown, such as `notReady`.
                 do {
-                    let answered = try await microblog.timelines.status(id, for: viewer.user?.name).original
+                    let status = try await microblog.timelines.status(id, for: viewer.user?.name)
+                    let answered = status.original
                     form.answers = id.description
                     heading = viewer.say("Reply to \(answered.account.displayName ?? answered.account.handle.text)")
                     visibility = visibility ?? Visibility.ofAnswer(to: answered.post, by: viewer)
                     isPrivate = answered.post.visibility == .direct
-                    if form.message.isEmpty {
-                        form.message = names(
-                            in: try await microblog.timelines.status(id, for: viewer.user?.name), for: viewer)
-                    }
+                    continueConversation(of: status, in: &form, viewer)
                 } catch let problem as BlogError where problem.kind == .notFound {}
             }
             let quotes = query["quote"].flatMap(UInt64.init).map(TupleID.init)
