@@ -51,7 +51,7 @@ def control(tree: Path, version: str, architecture: str) -> None:
     size = sum(file.stat().st_size for file in tree.rglob("*") if file.is_file() and not file.is_symlink())
     (tree / "DEBIAN/control").write_text(
         f"Package: starling\nVersion: {version}\nArchitecture: {architecture}\nMaintainer: The Starling founders "
-        f"<starling@localhost>\nInstalled-Size: {size // 1024}\nDepends: {DEPENDS}\nSuggests: {SUGGESTS}\n"
+        f"<starling@localhost>\nInstalled-Size: {size // 1024}\nDepends: {DEPENDS}\nRecommends: ffmpeg\nSuggests: {SUGGESTS}\n"
         f"Section: net\nPriority: optional\nDescription: {DESCRIPTION}\n",
         encoding="utf-8",
     )

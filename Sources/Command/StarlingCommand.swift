@@ -49,6 +49,7 @@ struct StarlingCommand: AsyncParsableCommand {
                 name: "Program",
                 subcommands: [
                     ConfigCommand.self, VersionCommand.self, CompletionsCommand.self, PictureWorkerCommand.self,
+                    VideoWorkerCommand.self,
                 ]),
         ])
 

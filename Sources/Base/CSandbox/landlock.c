@@ -8,7 +8,7 @@
 
 // Declared here, as headers of the kernel have them only in part: https://docs.kernel.org/userspace-api/landlock.html. Numbers of newer system calls
 // are the same on all processors.
-enum { create_ruleset = 444, restrict_self = 446, ask_version = 1 };
+enum { create_ruleset = 444, add_rule = 445, restrict_self = 446, ask_version = 1, path_beneath = 1 };
 struct ruleset {
     uint64_t files, network, scopes;
 };
@@ -30,7 +30,10 @@ static int is_deadly(void) {
 }
 
 int starling_landlock_refuse_all(int is_filtered) {
-    if (is_filtered && is_deadly()) return 0;
+    return !(is_filtered && is_deadly()) && starling_landlock_allow_only(NULL, 0);
+}
+
+int starling_landlock_allow_only(const struct landlock_rule *rules, int count) {
     long version = syscall(create_ruleset, NULL, 0, ask_version);
     if (version < 1) return 0;
     int rights = file_rights[(version < known_versions ? version : known_versions) - 1];
@@ -42,7 +45,10 @@ int starling_landlock_refuse_all(int is_filtered) {
     // A set without rules allows nothing.
     long set = syscall(create_ruleset, &all, sizeof all, 0);
     if (set < 0) return 0;
-    long result = syscall(restrict_self, set, 0);
+    long result = 0;
+    for (int i = 0; i < count && result == 0; i++)
+        if (rules[i].file >= 0) result = syscall(add_rule, set, path_beneath, &rules[i], 0);
+    if (result == 0) result = syscall(restrict_self, set, 0);
     close((int)set);
     return result == 0;
 }

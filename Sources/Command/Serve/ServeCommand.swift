@@ -178,6 +178,7 @@ struct ServeCommand: AsyncParsableCommand {
         plan.gateway.microblog.pictures = PictureProcessor(.program("/proc/self/exe")) { [log = plan.log] in
             log.warn($0)
         }
+        plan.gateway.microblog.videos = VideoProcessor(launcher: "/proc/self/exe") { [log = plan.log] in log.warn($0) }
         plan.gateway.isDemo = demo
         plan.gateway.microblog.log = { [log = plan.log] in log.warn($0) }
         if let passwordRounds { plan.gateway.microblog.passwordRounds = passwordRounds }

@@ -12,16 +12,17 @@ struct AccountArchive: ImportedPictures {
     private let request: UploadSpace.Request
     /// The folder that contains the files, if the user has packed them again.
     private let folder: String
+    private let takesVideo: Bool
 
     /// Reads everything except the pictures. This may take minutes, so it runs on its own thread.
     static func open(
-        _ packed: PackedAccount, _ progress: @escaping @Sendable (Int, Int) -> Void
+        _ packed: PackedAccount, takesVideo: Bool, _ progress: @escaping @Sendable (Int, Int) -> Void
     ) async throws(BlogError) -> AccountArchive {
-        try await blocking { () throws(BlogError) in try AccountArchive(packed, progress) }
+        try await blocking { () throws(BlogError) in try AccountArchive(packed, takesVideo: takesVideo, progress) }
     }
 
-    private init(_ packed: PackedAccount, _ progress: (Int, Int) -> Void) throws(BlogError) {
-        request = packed.request
+    private init(_ packed: PackedAccount, takesVideo: Bool, _ progress: (Int, Int) -> Void) throws(BlogError) {
+        (request, self.takesVideo) = (packed.request, takesVideo)
         archive = try Archive(packed.file) { (file) throws(BlogError) in
             try Self.unpacked(file, packed.request, progress)
         }
@@ -130,17 +131,20 @@ struct AccountArchive: ImportedPictures {
 
     // MARK: - Pictures
 
-    private static let films: Set = [
+    private static let videoExtensions: Set = [
         "mp4", "m4v", "mov", "webm", "avi", "3gp", "mp3", "m4a", "aac", "ogg", "oga", "opus", "wav", "flac",
     ]
 
     private mutating func found(_ pictures: [AccountExport.Picture]) -> [AccountExport.Picture] {
         var found: [AccountExport.Picture] = []
         for var picture in pictures {
-            if let path = picture.path, Self.films.contains(path.split(separator: ".").last?.lowercased() ?? "") {
+            picture.path = picture.variants.first { name($0) != nil } ?? picture.path
+            if !takesVideo, let path = picture.path,
+                Self.videoExtensions.contains(path.split(separator: ".").last?.lowercased() ?? "")
+            {
                 leftOut.add("Videos and audio", path)
                 picture.path = nil
-                // Keep the film's description, if there is one.
+                // Keep the video's description, if there is one.
                 if picture.description.isEmpty { continue }
             }
             picture.path = picture.path.flatMap(name)
@@ -177,7 +181,7 @@ struct AccountArchive: ImportedPictures {
     /// - Parameter path: a path from `export`.
     func picture(_ path: String) throws(BlogError) -> TemporaryFile {
         guard let entry = archive.entries[path] else { throw Archive.damaged }
-        guard entry.size <= PictureFile.byteLimit else { throw BlogError(.tooManyBytes(limit: PictureFile.byteLimit)) }
+        guard entry.size <= VideoLimits.bytes else { throw BlogError.tooLargeAttachment }
         let file = try request.file()
         try archive.read(entry) { (piece) throws(BlogError) in
             do throws(InputError) { try file.append(piece) } catch { throw BlogError(error) }

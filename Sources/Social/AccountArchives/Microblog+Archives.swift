@@ -11,7 +11,7 @@ extension Microblog {
         var export = upload.export
         var archive: AccountArchive?
         if let packed = upload.packed {
-            let opened = try await AccountArchive.open(packed, progress)
+            let opened = try await AccountArchive.open(packed, takesVideo: pictures.takesVideo, progress)
             (export, archive) = (opened.export, opened)
         }
         if let visibility = upload.visibility { export.limit(to: visibility) }

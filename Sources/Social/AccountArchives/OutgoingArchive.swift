@@ -61,23 +61,25 @@ package struct OutgoingArchive: Sendable {
             missing.append(id)
             return nil
         }
-        guard let content = picture?.content, let kind = picture?.kind else { return nil }
+        guard let content = picture?.content, let type = picture?.type else { return nil }
         // The checksum comes before the content, so the picture is read twice.
         var (sum, read) = (CRC32(), 0)
         while read < content.byteCount {
-            let piece = try await content.read(at: read, upTo: Self.pieceBytes)
-            guard !piece.isEmpty else { return nil }
+            // A later part of a video may be missing. The archive then lists the file as missing.
+            guard let piece = try? await content.read(at: read, upTo: Self.pieceBytes), !piece.isEmpty else {
+                missing.append(id)
+                return nil
+            }
             sum.add(piece[...])
             read += piece.count
         }
-        let ending = kind == .jpeg ? "jpg" : kind.rawValue.dropFirst("image/".count)
         let place =
             switch id {
             case export.profile.avatar: "avatar"
             case export.profile.header: "header"
             default: "\(MastodonFile.pictures)\(id)"
             }
-        let path = "\(place).\(ending)"
+        let path = "\(place).\(type.fileExtension)"
         paths[id] = path
         current = (content, 0)
         return zip.begin(path, byteCount: content.byteCount, checksum: sum.value, time: microblog.clock.time(of: id))

@@ -22,6 +22,7 @@ package final class Microblog: Sendable {
     package let federationAdmin: FederationAdmin
     let federationMaintenance: FederationMaintenance
     package let previews: PreviewService
+    private let converter: VideoConverter?
     package let site: SiteService
     package let backups: BackupService
     package let restoring: RestoreService
@@ -55,6 +56,8 @@ package final class Microblog: Sendable {
         package var blobs: any BlobStore = BlobsInMemory()
         /// A server passes a processor that reads pictures in a sandbox. In this process only for tests.
         package var pictures = PictureProcessor(.thisProcess(withVips: false))
+        /// Nil if this server takes no video and audio.
+        package var videos: VideoProcessor?
         /// Whether this program can send requests to other sites, which federation and link previews need. A build without TLS cannot.
         #if TLS
         package var sendsRequests = true
@@ -76,7 +79,7 @@ package final class Microblog: Sendable {
             store: store, index: BlogIndex(blobs: settings.blobs, clock: store.clock),
             sendsRequests: settings.sendsRequests, log: log, featureLevel: settings.featureLevel)
         let pictures = PictureService(
-            database: database, blobs: settings.blobs, processor: settings.pictures,
+            database: database, blobs: settings.blobs, processor: settings.pictures, videos: settings.videos,
             uploads: UploadSpace(directory: directory), looseImageMilliseconds: settings.looseImageMilliseconds)
         let sessions = SessionService(
             database: database, passwords: PasswordHasher(cost: .init(rounds: settings.passwordRounds)))
@@ -102,6 +105,9 @@ package final class Microblog: Sendable {
             database: database, federation: federation, federationAdmin: federationAdmin,
             featureLevel: settings.featureLevel)
         previews = PreviewService(database: database, pictures: pictures, turns: importTurns)
+        converter = settings.videos.map {
+            VideoConverter(pictures: pictures, videos: $0)
+        }
         site = SiteService(database: database, accounts: accounts, data: settings.directory)
         backups = BackupService(database: database, site: site, store: settings.backups)
         restoring = RestoreService(
@@ -118,6 +124,7 @@ package final class Microblog: Sendable {
         async let follows: Void = relationships.renewFollows()
         async let pictures: Void = self.pictures.movePictures()
         async let profilePictures: Void = self.pictures.resizeProfilePictures()
+        async let conversions: Void? = converter?.run()
         async let polls: Void = posts.endPolls()
         async let scheduledPosts: Void = posts.postScheduled()
         async let restore: Void = restoring.finishRestore()
@@ -140,6 +147,7 @@ package final class Microblog: Sendable {
         await federation
         await pictures
         await profilePictures
+        await conversions
         await index
     }
 

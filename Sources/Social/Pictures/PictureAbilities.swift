@@ -5,6 +5,9 @@ public struct PictureAbilities: Equatable, Sendable {
     public var hasSizes: Bool
     var sandbox: PictureSandbox
 
+    /// Whether the kernel has both seccomp and Landlock. ffmpeg does not run without them.
+    public var hasWholeSandbox: Bool { sandbox == [.calls, .files] }
+
     /// The abilities as text, with a line for each format and for each other property.
     var message: [UInt8] {
         let lines =

@@ -105,8 +105,8 @@ package enum GatewayLimits {
     package static let ownDataBytes = 128 << 20
     /// Bytes of such an archive with pictures, which is stored on the disk.
     package static let ownArchiveBytes = 4 << 30
-    /// Bytes of a post's form: four pictures, even if some are too large. So people learn which picture is too large, and do not lose their text.
-    package static let sentPicturesBytes = 128 << 20
+    /// Bytes of a post's form: its files, even if they are far too large. The excess is read and dropped, so that people do not lose their text.
+    package static let sentPicturesBytes = 4 << 30
     /// Bytes of tuples in one response to `_rdall` of legacy clients.
     package static let readAllBytes = 16 << 20
 }

@@ -16,7 +16,7 @@ package enum Resource {
     package static func bytes(_ name: String) -> [UInt8] {
         if let drafts, let draft = draft(of: name, in: drafts) { return draft }
         guard let resource = web_resource(name)?.pointee else {
-            preconditionFailure("\(name) is not in Sources/Social/WebResources/WebResources.c")
+            preconditionFailure("\(name) is not in a table of Sources/Social/WebResources")
         }
         return Array(UnsafeBufferPointer(start: resource.bytes, count: resource.count))
     }

@@ -220,7 +220,7 @@ struct KeptPictureTests {
             #expect(shown.small?.address == "/media/\(large.id)/small?key=\(key)" && shown.blurhash?.count == 28)
             let small = try await blog.pictures.picture(large.id, isSmall: true, key: key, for: nil)
             let full = try await blog.pictures.picture(large.id, key: key, for: nil)
-            #expect(small?.kind == .jpeg && full?.kind == .png)
+            #expect(small?.type == .jpg && full?.type == .png)
             // A post that only claims to show the picture reveals nothing about it.
             let claimed = blog.pictures.shown(large, of: "mallory", for: "mallory")
             #expect(claimed.blurhash == nil && claimed.small == nil)

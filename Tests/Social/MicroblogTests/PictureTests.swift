@@ -38,7 +38,7 @@ struct PictureTests {
                 #expect(try await blog.pictures.picture(image.id, key: String(key.reversed()), for: reader) == nil)
                 #expect(try await blog.pictures.picture(image.id, key: key, for: reader)?.content.bytes() == Self.gif)
             }
-            #expect(try await blog.pictures.picture(image.id, key: nil, for: "bob")?.kind == .gif)
+            #expect(try await blog.pictures.picture(image.id, key: nil, for: "bob")?.type == .gif)
             // Nor does the address of one lead to another.
             let other = try await upload(test, as: bob)
             #expect(try await blog.pictures.picture(other.id, key: key, for: nil) == nil)
@@ -146,7 +146,7 @@ struct PictureTests {
             ])
             let id = try await test.raw(BlogSpaces.server).write(page, to: BlogSpaces.media, key: nil).id
             let picture = try #require(try await test.microblog.pictures.picture(id, key: nil, for: "bob"))
-            #expect(picture.kind == nil)
+            #expect(picture.type == nil)
         }
     }
 }

@@ -6,7 +6,7 @@ import Testing
 @testable import Pictures
 
 /// Programs that this build made. This one is a bundle beside them.
-private func built(_ name: String) -> String {
+func built(_ name: String) -> String {
     (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")).map {
         URL(filePath: $0).deletingLastPathComponent().appending(path: name).path
     } ?? name

@@ -10,6 +10,7 @@ if words.first == "picture" {
     let use = words.dropFirst(2).first.flatMap(PictureRequest.Use.init) ?? .post
     PictureCommand.run(PictureRequest(use, keepsFile: words.contains("--keep")))
 }
+if words.first == "video" { VideoCommand.run(Array(words.drop { $0 != "--" }.dropFirst()), isConversion: false) }
 let number = Int32(words.dropFirst().first ?? "") ?? 0
 let held = PictureSandbox.enter()
 

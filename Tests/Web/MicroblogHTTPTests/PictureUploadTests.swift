@@ -136,7 +136,7 @@ struct PictureUploadTests {
     @Test("nothing of a picture is read before it is known by whom it is, or if it is much too large")
     func early() async throws {
         try await withApplication(Self.plainProcessor) { app in
-            for (token, length, status) in [("none", 1_000, 401), (app.token, 64 << 20, 413)] {
+            for (token, length, status) in [("none", 1_000, 401), (app.token, 128 << 20, 413)] {
                 let connection = try await app.client.connect()
                 let headers = [
                     "Authorization": "Bearer \(token)", "Content-Type": "multipart/form-data; boundary=b",

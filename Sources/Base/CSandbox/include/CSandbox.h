@@ -18,6 +18,14 @@ enum {
 ///   starting a program.
 int starling_sandbox_enter(void);
 
+/// Replaces this process by a program that can open only system libraries, its standard input for reading, and its standard output. Both must be
+/// files. It can start no process, has no network, and ends with the thread that started this process.
+///
+/// - Parameter arguments: the program's path and its arguments, followed by NULL.
+///
+/// This returns only if the kernel lacks Landlock or seccomp, or the program cannot be started. `errno` then has the reason.
+void starling_sandbox_run(char *const *arguments);
+
 /// The exit status after a forbidden system call: as a shell says that SIGSYS ended a program.
 enum { starling_sandbox_status = 159 };
 

@@ -1,3 +1,4 @@
+import RichText
 import Microblog
 import TupleJSON
 import TupleSpace
@@ -42,10 +43,13 @@ extension MastodonFile {
             "followers": .string("\(id)/followers"), "outbox": "outbox.json", "likes": "likes.json",
             "bookmarks": "bookmarks.json", "preferredUsername": .name(name),
             "name": .string(profile.displayName.isEmpty ? name.text : profile.displayName),
-            "summary": .string(links.html(profile.note)), "url": .string(id), "tag": [],
+            "summary": .string(links.html(FormattedText(plain: profile.note))), "url": .string(id), "tag": [],
             "attachment": .array(
                 profile.fields.map {
-                    ["type": "PropertyValue", "name": .string($0.name), "value": .string(links.html($0.value))]
+                    [
+                        "type": "PropertyValue", "name": .string($0.name),
+                        "value": .string(links.html(FormattedText(plain: $0.value))),
+                    ]
                 }),
         ]
         let pictures = [("icon", export.avatar), ("image", export.header)].compactMap { member, path in
@@ -56,7 +60,7 @@ extension MastodonFile {
 
     private static func mediaType(_ path: String) -> JSON {
         let ending = path.split(separator: ".").last ?? ""
-        return .string("image/\(ending == "jpg" ? "jpeg" : ending)")
+        return .text(ServedType.allCases.first { $0.fileExtension == ending }?.rawValue)
     }
 
     // MARK: - Posts
@@ -68,7 +72,7 @@ extension MastodonFile {
         let time = post.time.map { JSON.string(Timestamp.precise(milliseconds: $0)) } ?? .null
         let (to, cc) = readers(of: post, followers: .string("\(actor)/followers"), links)
         let text = post.words
-        let content = JSON.string(links.html(text))
+        let content = JSON.string(links.html(post.details.body(of: text)))
         var note: JSON = [
             "id": .string(id), "type": post.poll == nil ? "Note" : "Question",
             "summary": .text(post.details.warning.isEmpty ? nil : post.details.warning),

@@ -71,13 +71,16 @@ enum TwitterFile {
 
     /// The picture's file in the archive. Its name begins with the id of the tweet.
     private static func picture(of tweet: String, _ media: JSON) -> AccountExport.Picture {
-        let address = (media["media_url_https"] ?? media["media_url"])?.string ?? ""
-        let name = address.split(separator: "/").last.map(String.init) ?? ""
-        // A film's address shows a still image, which archives do not contain.
-        let isFilm = !["photo", nil].contains(media["type"]?.string)
-        return .init(
+        func path(_ address: JSON?) -> String? {
+            address?.string?.prefix { $0 != "?" }.split(separator: "/").last.map { "data/tweets_media/\(tweet)-\($0)" }
+        }
+        var picture = AccountExport.Picture(
             description: media["ext_alt_text"]?.string?.trimmed ?? "",
-            path: name.isEmpty ? nil : "data/tweets_media/\(tweet)-\(name)\(isFilm ? ".mp4" : "")")
+            path: path(media["media_url_https"] ?? media["media_url"]))
+        // A video's address shows a still image, which archives do not contain.
+        if !["photo", nil].contains(media["type"]?.string) { picture.path? += ".mp4" }
+        picture.variants = (media["video_info"]?["variants"]?.elements ?? []).prefix(10).compactMap { path($0["url"]) }
+        return picture
     }
 
     // MARK: - The profile

@@ -4,6 +4,8 @@ import TupleJSON
 /// The kind of an attachment, by its name in the Mastodon API.
 package enum MediaKind: String, Sendable {
     case image, video, audio
+    /// A video without sound, which is played like a GIF.
+    case gifv
     /// A file that browsers cannot show safely. People get a link to it.
     case unknown
 }
@@ -65,6 +67,7 @@ extension Note.Attachment {
         kind =
             Self.kind(ofType: mediaType) ?? object.types.first.flatMap { MediaKind(rawValue: $0.lowercased()) }
             ?? ending.map(Self.kind(ofEnding:)) ?? .image
+        if kind == .video, object["loop"]?.isTrue == true { kind = .gifv }
         let sides = ["width", "height"].compactMap { (link[$0] ?? object[$0])?.count }.filter {
             (1...100_000).contains($0)
         }

@@ -19,6 +19,10 @@ package struct OutgoingNote: Sendable {
         package var blurhash: String?
         /// Two numbers from -1 to 1, or none.
         package var focus: [Double] = []
+        package var kind = MediaKind.image
+        package var milliseconds: Int?
+        /// The address of a video's still picture.
+        package var poster: String?
 
         package init(url: String, mediaType: String, description: String, width: Int, height: Int) {
             (self.url, self.mediaType, self.description) = (url, mediaType, description)
@@ -142,10 +146,13 @@ extension CustomEmoji {
 extension OutgoingNote.Picture {
     var json: JSON {
         .members([
-            "type": "Image", "mediaType": .written(mediaType), "url": .string(url), "name": .written(description),
+            "type": .string(kind == .image ? "Image" : "Document"), "mediaType": .written(mediaType),
+            "url": .string(url), "name": .written(description),
             "blurhash": blurhash.map(JSON.string),
             "focalPoint": focus.isEmpty ? .none : .array(focus.map { .double($0) }),
             "width": width > 0 ? .count(width) : .none, "height": height > 0 ? .count(height) : .none,
+            "duration": milliseconds.map { .string("PT\(Double($0) / 1_000)S") },
+            "icon": poster.map { ["type": "Image", "url": .string($0)] }, "loop": kind == .gifv ? .bool(true) : .none,
         ])
     }
 }

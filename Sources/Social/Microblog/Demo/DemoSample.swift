@@ -46,7 +46,7 @@ struct DemoSample: Sendable {
 
     static func file(_ name: String) -> [UInt8] {
         guard let file = web_resource(name)?.pointee else {
-            preconditionFailure("\(name) is not in Sources/Social/WebResources/WebResources.c")
+            preconditionFailure("\(name) is not in Sources/Social/WebResources/assets.c")
         }
         return Array(UnsafeBufferPointer(start: file.bytes, count: file.count))
     }

@@ -38,6 +38,8 @@ package struct AccountExport: Equatable, Sendable {
         package var description: String
         /// The path within an archive, or nil if the picture is not included.
         package var path: String?
+        /// The paths of a video in several qualities, of which an archive has one.
+        package var variants: [String] = []
         /// The picture's id, if it is stored here.
         package var id: TupleID?
 

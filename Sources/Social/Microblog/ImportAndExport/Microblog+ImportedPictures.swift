@@ -23,8 +23,11 @@ extension Microblog {
             guard let path = picture.path else { continue }
             do {
                 let description = String(picture.description.prefix(BlogLimits.pictureDescriptionLength))
-                draft.details.images.append(
-                    try await bring(path, of: archive, for: .post, description: description, as: user))
+                let image = try await bring(path, of: archive, for: .post, description: description, as: user)
+                _ = await self.pictures.processed(image.id, within: .seconds(12 * 3_600))
+                try Task.checkCancellation()
+                try await self.pictures.checkProcessed([image.id])
+                draft.details.images.append(image)
             } catch let problem as BlogError where problem.kind == .invalid {
                 let isSaid = draft.describe(picture)
                 leftOut.add("Pictures: \(problem.phrase)", isSaid ? path : "\(path): \(picture.description)")

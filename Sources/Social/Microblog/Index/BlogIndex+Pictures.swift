@@ -48,11 +48,14 @@ extension BlogIndex.State {
     }
 
     /// An image with its address, for a reader who may see it. For others than the owner, it works as long as a post shows the image.
-    func shown(_ image: AttachedPicture, of owner: AccountName, for reader: AccountName?) -> ShownPicture {
+    func shown(
+        _ image: AttachedPicture, _ record: PictureRecord? = nil, of owner: AccountName, for reader: AccountName?
+    ) -> ShownPicture {
         let id = image.id.rawValue
         let isForAll = isShown(picture: id, of: owner, to: nil)
         return shown(
-            image, media.records[id], of: owner, signedFor: isForAll ? nil : reader == owner ? .owner : .readers)
+            image, record ?? media.records[id], of: owner,
+            signedFor: isForAll ? nil : reader == owner ? .owner : .readers)
     }
 
     /// An image of a reported post with its address, for a moderator. It works as long as the report is open, even if the post is deleted.
@@ -78,6 +81,9 @@ extension BlogIndex.State {
         guard let record, record.owner == owner, let files = record.files else { return shown }
         (shown.image.width, shown.image.height) = (record.width, record.height)
         (shown.blurhash, shown.focus, shown.isAnimated) = (files.blurhash, files.focus, files.isAnimated)
+        if let recording = files.recording {
+            (shown.kind, shown.milliseconds) = (recording.kind, recording.milliseconds)
+        }
         shown.small = files.small.map {
             .init(address: "/media/\(id)/small\(signature)", width: $0.width, height: $0.height)
         }

@@ -6,6 +6,8 @@ struct PictureTable: Sendable {
     private(set) var records: [UInt64: PictureRecord] = [:]
     /// Pictures whose bytes are in their tuples, as release 0.1.0 stored them.
     private(set) var inTuples: Set<UInt64> = []
+    /// Videos and sounds that need a conversion, with their owners.
+    private(set) var pending: [UInt64: AccountName] = [:]
     /// The site's custom emoji, by code.
     private(set) var emoji: [String: UInt64] = [:]
     /// The storage that each owner uses.
@@ -28,6 +30,7 @@ struct PictureTable: Sendable {
         if let record { usage[record.owner, default: PictureUsage()] += record }
         let (old, new) = (records[id]?.files?.blobs ?? [], record?.files?.blobs ?? [])
         records[id] = record
+        pending[id] = record?.isProcessing == true ? record?.owner : nil
         if let record, record.files == nil { inTuples.insert(id) } else { inTuples.remove(id) }
         refer(to: new, insteadOf: old)
     }

@@ -8,6 +8,7 @@ package struct AttachedPicture: Hashable, Sendable, Identifiable {
     package var description: String
     package var width: Int
     package var height: Int
+    package var kind = MediaKind.image
     /// It counts only in posts by remote users.
     @Boxed package var remote: RemoteFile?
 
@@ -20,14 +21,14 @@ package struct AttachedPicture: Hashable, Sendable, Identifiable {
             return nil
         }
         self.init(id: TupleID(id), description: entries["description"]?.text ?? "", width: width, height: height)
-        remote = RemoteFile(entries)
+        (kind, remote) = (entries["kind"]?.text.flatMap(MediaKind.init) ?? .image, RemoteFile(entries))
     }
 
     var value: Value {
         .map([
             "id": .id(id.rawValue), "width": .int(Int64(width)), "height": .int(Int64(height)),
             "description": description.isEmpty ? nil : .string(description), "url": remote.map { .string($0.url) },
-            "kind": remote.flatMap { $0.kind == .image ? nil : .string($0.kind.rawValue) },
+            "kind": kind == .image ? nil : .string(kind.rawValue),
             "duration": remote?.milliseconds.map { .int(Int64($0)) }, "poster": remote?.poster.map(Value.string),
             "blurhash": remote?.blurhash.map(Value.string), "focus": remote?.focus.map(Value.string),
         ])
@@ -45,5 +46,6 @@ package struct ProfileDescriptions: Equatable, Sendable {
 extension AttachedPicture {
     package init(_ id: TupleID, _ record: PictureRecord) {
         self.init(id: id, description: record.description, width: record.width, height: record.height)
+        kind = record.kind
     }
 }

@@ -2,7 +2,7 @@ import Blobs
 import Pictures
 import TupleSpace
 
-/// A picture's tuple in `BlogSpaces.media`: `(user, media type, description, width, height, content)`.
+/// The tuple of a picture, video or sound in `BlogSpaces.media`: `(user, media type, description, width, height, content)`.
 package struct PictureRecord: Equatable, Sendable {
     /// The blobs with the picture's bytes, and what is known about them.
     package struct Files: Equatable, Sendable {
@@ -15,7 +15,10 @@ package struct PictureRecord: Equatable, Sendable {
         /// Whether the picture is animated. The small version never is.
         package var isAnimated = false
 
-        var blobs: Set<BlobID> { Set([full, small?.blob].compactMap { $0 }) }
+        /// Set for a video or sound. Then `full` is its first part, and `small` its poster.
+        @Boxed package var recording: Recording?
+
+        var blobs: Set<BlobID> { Set([full, small?.blob].compactMap { $0 } + (recording?.parts ?? [])) }
     }
 
     package struct Small: Equatable, Sendable {
@@ -76,13 +79,14 @@ extension PictureRecord.Files {
         // A picture with an invalid focus is shown centred.
         focus = entries["focus"]?.text.flatMap { try? PictureFocus($0) }
         isAnimated = entries["animated"] == .bool(true)
+        recording = entries["recording"]?.entries.flatMap(Recording.init)
     }
 
     var value: Value {
         .map([
             "blob": .string(full.description), "bytes": .int(Int64(byteCount)), "small": small?.value,
             "blurhash": blurhash.map { .string($0) }, "focus": focus.map { .string($0.text) },
-            "animated": isAnimated ? .bool(true) : nil,
+            "animated": isAnimated ? .bool(true) : nil, "recording": recording?.value,
         ])
     }
 }

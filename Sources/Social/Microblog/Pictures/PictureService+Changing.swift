@@ -21,6 +21,10 @@ extension PictureService {
         guard let found = try await stored(id, .linearizable), found.record.owner == user.name else {
             throw Self.noPicture
         }
+        if found.record.isProcessing {
+            guard let changed = try await changePending(id, body) else { return try await change(id, as: user, body) }
+            return changed
+        }
         var record = found.record
         body(&record)
         let content = record.files?.value ?? found.content
@@ -67,8 +71,10 @@ extension PictureService {
     /// Makes pictures permanent before something is written that shows them. If this server crashes in between, the post still has its pictures.
     /// - Parameter write: must include `steps(toShow:by:)` in its transaction.
     func holding<Result>(
-        _ images: [TupleID], of user: SignedInUser, while write: () async throws -> Result
+        _ images: [TupleID], of user: SignedInUser, allowsProcessing: Bool = false,
+        while write: () async throws -> Result
     ) async throws -> Result {
+        try await checkProcessed(images, allowsProcessing: allowsProcessing)
         try await show(images, by: user.name)
         do { return try await write() } catch {
             // If the outcome is unknown, the post may exist and needs its pictures.

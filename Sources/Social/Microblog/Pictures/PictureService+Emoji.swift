@@ -1,3 +1,4 @@
+import Pictures
 import Federation
 import Localization
 import RichText
@@ -35,6 +36,7 @@ extension PictureService {
         guard var record = try await image(picture), record.owner == user.name, let files = record.files else {
             throw BlogError.noRecord
         }
+        guard files.recording == nil else { throw BlogError(.videoOrSound) }
         guard files.byteCount <= Self.emojiBytes, index.read({ $0.media.emoji.count }) < Self.emojiLimit else {
             throw BlogError(
                 .invalid, "A site has at most \(Self.emojiLimit) emoji, each of at most \(Self.emojiBytes >> 10) KB.")

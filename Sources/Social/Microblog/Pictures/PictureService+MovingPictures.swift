@@ -49,8 +49,11 @@ extension PictureService {
     /// Replaces the tuple of a picture, which keeps its id and lease.
     /// - Parameter old: all fields of the tuple. It is found by them, so a picture that is changed at this moment stays as it is. An equal tuple may be replaced
     ///   instead.
-    func replace(_ old: [Value], by record: PictureRecord) async throws {
+    /// - Returns: whether the tuple was found.
+    @discardableResult
+    func replace(_ old: [Value], by record: PictureRecord) async throws -> Bool {
         let former = Transaction.Guard.read(space: BlogSpaces.media, .init(exactly: old))
-        try await database.commitIfMatched(BlogTransaction(if: former, [.replace(.guard, with: record.fields())]))
+        return try await database.commitIfMatched(
+            BlogTransaction(if: former, [.replace(.guard, with: record.fields())])) != nil
     }
 }

@@ -81,7 +81,7 @@ extension BlogIndex.State {
             let pictures = [(account.profile.avatar, PictureRequest.Use.avatar), (account.profile.header, .header)]
             return pictures.compactMap { picture, use in
                 guard let id = picture?.rawValue, let record = media.records[id], record.owner == account.name,
-                    let files = record.files, !isPosted(picture: id, of: account.name),
+                    let files = record.files, files.recording == nil, !isPosted(picture: id, of: account.name),
                     !use.fits(width: record.width, height: record.height, hasSmall: files.small != nil)
                 else { return nil }
                 return (id, use)

@@ -1,3 +1,4 @@
+import Federation
 import Blobs
 import Localization
 import Sodium
@@ -7,8 +8,8 @@ import Pictures
 /// A picture as it is served.
 package struct ServedPicture: Sendable {
     package var content: any OpenBlob
-    /// The format of the bytes, whatever type the tuple names; nil if they are no picture.
-    package var kind: PictureFormat?
+    /// Nil if the bytes are no picture, video or sound, whatever type the tuple names.
+    package var type: ServedType?
     /// Whether everybody may see it.
     package var isForAll: Bool
 }
@@ -38,6 +39,11 @@ extension PictureService {
             post.flatMap { image.proxied(in: $0, of: owner, state.settings.secret) }
                 ?? state.shown(image, of: owner, for: reader)
         }
+    }
+
+    /// An upload as its owner sees it. The record may be newer than that in the index.
+    package func shown(upload id: TupleID, _ record: PictureRecord) -> ShownPicture {
+        index.read { $0.shown(AttachedPicture(id, record), record, of: record.owner, for: record.owner) }
     }
 
     package func descriptions(ofProfile account: Account) -> ProfileDescriptions {
@@ -72,9 +78,9 @@ extension PictureService {
     package func findPicture(_ id: TupleID, key: String?, for reader: AccountName?) async throws -> FoundPicture? {
         guard index.isReady else { throw BlogError.reading }
         if let key, let record = index.read({ $0.reportedPicture(id.rawValue, key: key) }) {
-            return FoundPicture(record: record, content: .null, isForAll: false)
+            return record.isReady ? FoundPicture(record: record, content: .null, isForAll: false) : nil
         }
-        guard let (record, content) = try await stored(id) else { return nil }
+        guard let (record, content) = try await current(id), record.isReady else { return nil }
         let owner = record.owner
         let (isOnProfile, isForAll, isTheirs, rightKeys) = index.read { state in
             (
@@ -98,8 +104,9 @@ extension PictureService {
     package func open(_ found: FoundPicture, isSmall: Bool) async throws -> ServedPicture {
         do {
             let open = try await open(found.record, found.content, isSmall: isSmall)
-            let kind = PictureFile.format(beginning: try await open.read(at: 0, upTo: 16))
-            return ServedPicture(content: open, kind: kind, isForAll: found.isForAll)
+            let format = PictureFile.format(beginning: try await open.read(at: 0, upTo: 16))
+            let type = format?.rawValue ?? (found.record.kind == .image ? "" : found.record.type)
+            return ServedPicture(content: open, type: ServedType(rawValue: type), isForAll: found.isForAll)
         } catch let failure as BlobFailure where failure.kind == .outOfOrder {
             throw BlogError(.outOfOrder, "This picture cannot be shown now.")
         } catch let failure as BlobFailure {
@@ -107,8 +114,11 @@ extension PictureService {
         }
     }
 
-    private func open(_ record: PictureRecord, _ content: Value, isSmall: Bool) async throws -> any OpenBlob {
+    func open(_ record: PictureRecord, _ content: Value, isSmall: Bool) async throws -> any OpenBlob {
         guard let files = record.files else { return BytesInMemory(content.bytes ?? []) }
+        if let recording = files.recording, !isSmall || files.small == nil {
+            return PartedFile(recording.parts, byteCount: files.byteCount, in: blobs)
+        }
         let blob = isSmall ? files.small?.blob ?? files.full : files.full
         guard let open = try await blobs.open(blob) else {
             throw BlogError(.notReady, "This picture is not available right now. Try again in a minute.")
@@ -117,12 +127,18 @@ extension PictureService {
     }
 
     /// The record of a picture, without the bytes.
-    package func image(_ id: TupleID) async throws -> PictureRecord? { try await stored(id)?.record }
+    package func image(_ id: TupleID) async throws -> PictureRecord? { try await current(id)?.record }
+
+    /// Reads a pending upload again from the leader, because another server may have reported already that it is ready.
+    private func current(_ id: TupleID) async throws -> (record: PictureRecord, content: Value)? {
+        let found = try await stored(id)
+        return found?.record.isProcessing == true ? try await stored(id, .linearizable) : found
+    }
 
     /// The hash of the picture's bytes, which is the same for copies of a picture.
     package func digest(ofPicture id: TupleID) async throws -> [UInt8] {
         guard let (record, content) = try await stored(id) else { return [] }
-        return record.files?.full.bytes ?? SHA256.hash(content.bytes ?? [])
+        return (record.files?.recording?.source ?? record.files?.full)?.bytes ?? SHA256.hash(content.bytes ?? [])
     }
 
     /// - Returns: the record, and the tuple's last field.

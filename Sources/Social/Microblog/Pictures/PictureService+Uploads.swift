@@ -38,28 +38,39 @@ extension PictureService {
         PictureFormat.allCases.filter { abilities?.formats.contains($0) ?? $0.isShown }
     }
 
-    /// Stores a picture: upright, in two sizes, and without data about the place and the camera.
+    /// Stores a picture: upright, in two sizes, and without data about the place and the camera. A post's file may also be a video or sound.
     package func upload(
         _ file: TemporaryFile, for use: PictureRequest.Use = .post, description: String, as user: SignedInUser
     ) async throws -> AttachedPicture {
         try Self.check(description)
-        let isOpen = await blobs.isOpen()
-        let made: ProcessedPicture
         do {
+            if use == .post, PictureFile.isVideoOrSound(beginning: try file.bytes(upTo: 64)) {
+                return try await uploadVideo(file, description: description, as: user)
+            }
+            let isOpen = await blobs.isOpen()
             // Limit the number of pictures in memory. A picture gives up its turn before it is stored, which may take long.
-            made = try await turns.run {
+            let made = try await turns.run {
                 guard file.byteCount <= PictureFile.byteLimit else {
                     throw PictureError.tooManyBytes(limit: PictureFile.byteLimit)
                 }
                 let most = isOpen ? PictureFile.byteLimit : PictureFile.tupleByteLimit
                 return try await processor.process(file, PictureRequest(use, byteLimit: most))
             }
+            return try await keep(made, isOpen: isOpen, description: description, as: user)
+        } catch let error as VideoError {
+            throw BlogError(video: error)
+        } catch let failure as BlobFailure {
+            throw BlogError(storing: failure)
+        } catch PictureError.unreadable where use == .post && takesVideo {
+            throw BlogError(
+                .invalid,
+                "This is not a picture, video or audio file that this server can read. It reads \(pictureFormats.names), MP4, MOV, WebM, MP3, M4A, Ogg, FLAC and WAV."
+            )
         } catch let error as PictureError {
             throw BlogError(error, reading: pictureFormats)
         } catch let error as InputError {
             throw BlogError(.notReady, Phrase(verbatim: error.description.sentence))
         }
-        return try await keep(made, isOpen: isOpen, description: description, as: user)
     }
 
     static func check(_ description: String) throws {
@@ -73,8 +84,6 @@ extension PictureService {
     private func keep(
         _ made: ProcessedPicture, isOpen: Bool, description: String, as user: SignedInUser
     ) async throws -> AttachedPicture {
-        // Make sure that the secret exists, because it signs the picture's address.
-        _ = try await database.clusterSecret()
         var record = PictureRecord(
             owner: user.name, type: made.full.format.rawValue, description: description, width: made.full.width,
             height: made.full.height)
@@ -82,12 +91,19 @@ extension PictureService {
             try checkRoom(for: made.full.bytes.count + (made.small?.bytes.count ?? 0), of: user)
             record.files = try await files(of: made.full.bytes, made)
         }
+        return try await write(record, isOpen ? nil : .bytes(made.full.bytes), as: user)
+    }
+
+    /// Writes the tuple of an upload, which expires unless something shows it.
+    func write(_ record: PictureRecord, _ content: Value? = nil, lease: Timeout? = nil, as user: SignedInUser)
+        async throws -> AttachedPicture
+    {
+        // Make sure that the secret exists, because it signs the picture's address.
+        _ = try await database.clusterSecret()
         // The server writes the tuple, because it has checked the bytes.
         var transaction = try BlogTransaction(for: user, atLeast: .user)
         let written = transaction.add(
-            .write(
-                record.fields(isOpen ? nil : .bytes(made.full.bytes)), to: BlogSpaces.media,
-                lease: .milliseconds(looseImageMilliseconds)))
+            .write(record.fields(content), to: BlogSpaces.media, lease: lease ?? .milliseconds(looseImageMilliseconds)))
         return AttachedPicture(try await database.commit(transaction).id(of: written), record)
     }
 
@@ -99,14 +115,12 @@ extension PictureService {
             files.small = try await small
             (files.blurhash, files.isAnimated) = (made?.blurhash, made?.isAnimated ?? false)
             return files
-        } catch let failure as BlobFailure where failure.kind == .outOfOrder {
-            throw BlogError(.outOfOrder, "Pictures cannot be stored now. Everything else works.")
         } catch let failure as BlobFailure {
-            throw BlogError(.notReady, Phrase(verbatim: failure.description.sentence))
+            throw BlogError(storing: failure)
         }
     }
 
-    private func store(_ version: PictureVersion?) async throws -> PictureRecord.Small? {
+    func store(_ version: PictureVersion?) async throws -> PictureRecord.Small? {
         guard let version else { return nil }
         return PictureRecord.Small(
             blob: try await blobs.add(version.bytes), byteCount: version.bytes.count, width: version.width,
@@ -115,6 +129,13 @@ extension PictureService {
 }
 
 extension BlogError {
+    fileprivate init(storing failure: BlobFailure) {
+        self =
+            failure.kind == .outOfOrder
+            ? BlogError(.outOfOrder, "Pictures cannot be stored now. Everything else works.")
+            : BlogError(.notReady, Phrase(verbatim: failure.description.sentence))
+    }
+
     /// - Parameter formats: the formats that this server reads.
     package init(
         _ error: PictureError, reading formats: [PictureFormat] = PictureFormat.allCases.filter(\.isShown)

@@ -1,17 +1,21 @@
 import Blobs
 import Pictures
 
-/// The pictures of posts and profiles: who may see them, how they are stored, and when they are deleted.
+/// The pictures, videos and sounds of posts and profiles: who may see them, how they are stored, and when they are deleted.
 package struct PictureService: BlogService {
     let database: BlogDatabase
     /// The bytes of pictures.
     let blobs: any BlobStore
     /// Reads all pictures that people upload.
     let processor: PictureProcessor
+    /// Nil without ffmpeg.
+    let videos: VideoProcessor?
     /// Files during their upload.
     package let uploads: UploadSpace
     /// How long a picture stays that nothing shows.
     let looseImageMilliseconds: UInt64
     /// Limits how many pictures are processed at once, because each may take much memory.
     let turns = ConcurrencyLimit(2, waiting: 64)
+    /// The same for video and audio, which take seconds to store.
+    let videoTurns = ConcurrencyLimit(2, waiting: 64)
 }

@@ -5,7 +5,6 @@ import TupleSpace
 /// A picture, video or sound that stays on its own instance. Our servers proxy it, so that this instance does not learn who sees it.
 package struct RemoteFile: Hashable, Sendable {
     package var url: String
-    package var kind: MediaKind
     package var milliseconds: Int?
     var poster: String?
     var blurhash: String?
@@ -13,14 +12,13 @@ package struct RemoteFile: Hashable, Sendable {
 
     init?(_ entries: [Value.MapEntry]) {
         guard let url = entries["url"]?.text else { return nil }
-        (self.url, kind) = (url, entries["kind"]?.text.flatMap(MediaKind.init) ?? .image)
+        self.url = url
         (milliseconds, poster) = (entries["duration"]?.int, entries["poster"]?.text)
         (blurhash, focus) = (entries["blurhash"]?.text, entries["focus"]?.text)
     }
 
     fileprivate init(_ file: Note.Attachment, at url: String) {
-        // The proxy fetches only by https.
-        (self.url, kind, milliseconds) = (url, url.hasPrefix("https://") ? file.kind : .unknown, file.milliseconds)
+        (self.url, milliseconds) = (url, file.milliseconds)
         (poster, blurhash, focus) = (file.poster, file.blurhash, file.focus.flatMap { $0.utf8.count <= 60 ? $0 : nil })
     }
 }
@@ -38,6 +36,8 @@ extension AttachedPicture {
             description: RemoteText.cut(file.description, toBytes: 4 * FederationLimits.descriptionLength),
             width: file.size?.width ?? 1_200, height: file.size?.height ?? (file.kind == .video ? 675 : 900))
         remote = RemoteFile(file, at: url)
+        // The proxy fetches only by https.
+        kind = url.hasPrefix("https://") ? file.kind : .unknown
     }
 
     /// - Parameter secret: the cluster's secret.
@@ -49,6 +49,6 @@ extension AttachedPicture {
         return ShownPicture(
             image: self, address: path(remote.url),
             small: remote.poster.map { .init(address: path($0), width: width, height: height) },
-            blurhash: remote.blurhash, focus: focus, kind: remote.kind, origin: remote.url)
+            blurhash: remote.blurhash, focus: focus, kind: kind, milliseconds: remote.milliseconds, origin: remote.url)
     }
 }

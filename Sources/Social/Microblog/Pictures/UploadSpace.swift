@@ -1,3 +1,4 @@
+import Blobs
 import Glibc
 import InputFiles
 import Localization
@@ -54,7 +55,7 @@ package final class UploadSpace: Sendable {
     private static let full = BlogError(
         .notReady, "Too many files are being uploaded right now. Try again in a minute.")
 
-    private let directory: String
+    let directory: String
     private let limits: Limits
     private let state = Mutex(State())
 
@@ -62,6 +63,16 @@ package final class UploadSpace: Sendable {
 
     /// Makes a temporary file from bytes that are stored already.
     func file(of bytes: [UInt8]) throws -> TemporaryFile { try TemporaryFile(bytes, in: directory) }
+
+    /// The same for a file that is too large for memory.
+    func copy(of content: any OpenBlob) async throws -> TemporaryFile {
+        let (file, pieceBytes) = (try TemporaryFile(in: directory), 1 << 20)
+        for offset in stride(from: 0, to: content.byteCount, by: pieceBytes) {
+            try checkDisk()
+            try file.append(await content.read(at: offset, upTo: pieceBytes))
+        }
+        return file
+    }
 
     /// - Throws: `notReady` if the user has too many requests at once.
     package func request(by name: AccountName) throws(BlogError) -> Request {

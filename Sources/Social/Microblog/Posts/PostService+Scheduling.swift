@@ -20,10 +20,17 @@ extension PostService {
         var transaction = BlogTransaction(as: user)
         let written = transaction.add(later.record(by: user.name).written)
         transaction.add(contentsOf: PictureService.steps(toShow: images, by: user.name))
-        later.id = try await pictures.holding(images, of: user) {
+        later.id = try await pictures.holding(images, of: user, allowsProcessing: true) {
             try await database.commit(transaction, key: key).id(of: written)
         }
         return later
+    }
+
+    /// Schedules a post for the moment when its attachment has been converted. If that fails, the post stays in its author's list.
+    package func postWhenProcessed(_ draft: Draft, as user: SignedInUser, key: IdempotencyKey? = nil) async throws
+        -> ScheduledPost
+    {
+        try await schedule(draft, at: clock.now, as: user, key: key)
     }
 
     private static let noScheduled = BlogError(.notFound, "There is no such scheduled post.")
@@ -58,6 +65,7 @@ extension PostService {
     package func publish(scheduled id: TupleID, as user: SignedInUser) async throws -> Status {
         try await database.check(user)
         let later = try scheduledPost(id, of: user)
+        try await pictures.checkProcessed(later.draft.details.images.map(\.id))
         do {
             return try await publish(later, as: user, at: clock.now)
         } catch let problem as BlogError where problem.kind == .signedOut {
@@ -96,17 +104,27 @@ extension PostService {
         }
     }
 
-    /// - Returns: false if the post must not be tried again.
+    /// - Returns: false if the post must not be tried again for this time.
     private func post(scheduled id: TupleID, at now: UInt64) async -> Bool {
         do {
-            guard let later = index.read({ $0.scheduled(id.rawValue) }) else { return false }
+            guard let later = index.read({ $0.scheduled(id.rawValue) }), later.time <= now, !later.isHeld else {
+                return false
+            }
             // Do not publish a scheduled post that is more than a day overdue. It stays in its author's list, too.
             guard now - min(now, later.time) < BlogLimits.latestPostMilliseconds else { return false }
+            guard !later.awaitsConversion else {
+                // The post goes to the end of the line, so that no others wait behind it.
+                index.change { $0.scheduledPosts.add(id.rawValue, at: now + 2_000) }
+                return false
+            }
             guard let account = try await database.currentAccount(later.by) else {
                 _ = try await server.take(id, from: BlogSpaces.own)
                 return false
             }
-            guard account.standing == .active else {
+            let hasFailed = index.read { state in
+                later.draft.details.images.contains { state.media.records[$0.id.rawValue]?.problem != nil }
+            }
+            guard account.standing == .active, !hasFailed else {
                 try await hold(later)
                 return false
             }
@@ -124,7 +142,7 @@ extension PostService {
         }
     }
 
-    /// Keeps the post of a suspended author, who decides about it after the suspension.
+    /// Keeps a post whose author is suspended, or whose attachment could not be converted. The author decides about it later.
     private func hold(_ later: ScheduledPost) async throws {
         var held = later
         held.isHeld = true

@@ -14,7 +14,9 @@ package struct ScheduledPost: Equatable, Sendable, Identifiable {
         }
     }
     package var draft: Draft
-    /// Whether the author was suspended at that time. The post then waits until the author publishes or moves it.
+    /// Whether an attachment is being converted. The index knows this; it is not stored.
+    package fileprivate(set) var awaitsConversion = false
+    /// Whether the author was suspended at that time, or a conversion had failed. The post then waits until the author publishes or moves it.
     var isHeld = false
     /// A random number that tells apart posts with the same content, because transactions find tuples by their content.
     private var mark: UInt64
@@ -32,7 +34,7 @@ package struct ScheduledPost: Equatable, Sendable, Identifiable {
     package var pollSeconds: Int { Int((pollMilliseconds(from: time) + 500) / 1_000) }
 
     /// Whether the post was not published at its time.
-    package func isMissed(at now: UInt64) -> Bool { isHeld || time + Self.usualDelay < now }
+    package func isMissed(at now: UInt64) -> Bool { isHeld || !awaitsConversion && time + Self.usualDelay < now }
 
     /// The time that publishing takes at most while all servers run.
     private static let usualDelay: UInt64 = 60_000
@@ -102,12 +104,18 @@ extension BlogIndex.State {
 
     func scheduled(_ id: UInt64) -> ScheduledPost? {
         guard case .record(let record)? = facts[id] else { return nil }
-        return ScheduledPost(record, id: TupleID(id))
+        return scheduled(id, record)
+    }
+
+    private func scheduled(_ id: UInt64, _ record: PersonalRecord) -> ScheduledPost? {
+        guard var later = ScheduledPost(record, id: TupleID(id)) else { return nil }
+        later.awaitsConversion = later.draft.details.images.contains { media.pending[$0.id.rawValue] != nil }
+        return later
     }
 
     /// The user's scheduled posts, last written first. Their times may be in another order.
     func scheduled(by name: AccountName) -> [ScheduledPost] {
-        (person(name)?.records[.scheduled] ?? [:]).compactMap { ScheduledPost($1, id: TupleID($0)) }.sorted {
+        (person(name)?.records[.scheduled] ?? [:]).compactMap { scheduled($0, $1) }.sorted {
             $0.id > $1.id
         }
     }

@@ -106,14 +106,12 @@ package struct PostQuery: Equatable, Sendable {
 
 /// A property of a post that people can search for.
 package enum PostTrait: String, CaseIterable, Sendable {
-    case media, poll, link, reply, quote, sensitive
-    /// Films and sounds. No post has any, but apps offer the condition.
-    case film
+    case media, video, audio, poll, link, reply, quote, sensitive
 
     /// By the names that Mastodon and X have for them. Both write some of them after `has:`, and some after `is:` or `filter:`.
     static let named: [String: PostTrait] = [
         "media": .media, "image": .media, "images": .media, "poll": .poll, "polls": .poll, "link": .link,
         "links": .link, "embed": .link, "reply": .reply, "replies": .reply, "quote": .quote, "quotes": .quote,
-        "sensitive": .sensitive, "video": .film, "videos": .film, "audio": .film,
+        "sensitive": .sensitive, "video": .video, "videos": .video, "audio": .audio,
     ]
 }

@@ -192,6 +192,8 @@ extension PostDetails {
 
     fileprivate var searchTraits: String {
         let traits: [PostTrait?] = [
+            images.contains { $0.kind == .video || $0.kind == .gifv } ? .video : nil,
+            images.contains { $0.kind == .audio } ? .audio : nil,
             images.isEmpty ? nil : .media, poll == nil ? nil : .poll,
             isSensitive || !warning.isEmpty ? .sensitive : nil,
         ]

@@ -48,7 +48,7 @@ package enum PasswordRules {
     /// Common passwords in lower case. They are read when the first password is checked.
     static let common: Set<String> = {
         guard let file = web_resource("common-passwords.txt")?.pointee else {
-            preconditionFailure("common-passwords.txt is not in Sources/Social/WebResources/WebResources.c")
+            preconditionFailure("common-passwords.txt is not in Sources/Social/WebResources/assets.c")
         }
         let text = String(decoding: UnsafeBufferPointer(start: file.bytes, count: file.count), as: UTF8.self)
         let lines = text.split(separator: "\n").filter { !$0.hasPrefix("#") }

@@ -130,6 +130,8 @@ package struct ShownPicture: Equatable, Sendable {
     /// Whether the image is animated. Its small version is not.
     package var isAnimated = false
     package var kind = MediaKind.image
+    /// The length of a video or sound.
+    package var milliseconds: Int?
     /// The address of a remote file on its own instance.
     package var origin: String?
 }

@@ -58,7 +58,6 @@ extension TimelineService {
                 if name.key == "me" { return reader == nil ? BlogError.signedOut.phrase : nil }
                 return state.account(state.readName(ofUser: name)) == nil ? Phrase("There is no account \(name).") : nil
             case .library: return reader == nil ? BlogError.signedOut.phrase : nil
-            case .trait(.film): return Phrase("There are no videos or audio here.")
             case .topic(let name):
                 let topic = state.topics[state.readName(ofTopic: name)]
                 return topic.map(state.isKnown(to: reader)) ?? false ? nil : Phrase("No posts about “\(name)”")

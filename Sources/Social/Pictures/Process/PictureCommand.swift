@@ -10,7 +10,7 @@ public enum PictureCommand {
 
     /// Writes the formats that can be read, whether libvips is installed, and the sandbox, with a line for each.
     public static func writeAbilities() -> Never {
-        limit()
+        limits.apply()
         let hasVips = VipsImage.isPresent
         let formats = PictureReader.formats(withVips: hasVips)
         end(PictureAbilities(formats: Set(formats), hasSizes: hasVips, sandbox: .enter()).message)
@@ -18,7 +18,7 @@ public enum PictureCommand {
 
     /// Reads the picture from standard input. It starts at the beginning, even if another process has read a part.
     public static func run(_ request: PictureRequest) -> Never {
-        limit()
+        limits.apply()
         // Ask for the formats now, because this loads the libraries of the decoders.
         let hasVips = VipsImage.isPresent
         if hasVips { _ = VipsImage.formats }
@@ -46,20 +46,6 @@ public enum PictureCommand {
         _exit(OpenDescriptor.write(message, to: STDOUT_FILENO) ? 0 : 1)
     }
 
-    /// Limits this process, whatever a file makes of it.
-    private static func limit() {
-        // If memory runs out, this process ends first. It still has normal priority, because somebody waits for it.
-        if case let file = open("/proc/self/oom_score_adj", O_WRONLY), file >= 0 {
-            _ = OpenDescriptor.write(Array("1000".utf8), to: file)
-            close(file)
-        }
-        let limits: [(__rlimit_resource, rlim_t)] = [
-            // The limits are for its own memory in bytes, for processor time in seconds, and for written bytes.
-            (RLIMIT_DATA, 1 << 30), (RLIMIT_CPU, 20), (RLIMIT_FSIZE, 32 << 20), (RLIMIT_CORE, 0),
-        ]
-        for (resource, most) in limits {
-            var limit = rlimit(rlim_cur: most, rlim_max: most)
-            setrlimit(Int32(resource.rawValue), &limit)
-        }
-    }
+    /// The process keeps its normal priority, because somebody waits for it.
+    private static let limits = ProcessLimits(memoryBytes: 1 << 30, processorSeconds: 20, fileBytes: 32 << 20)
 }

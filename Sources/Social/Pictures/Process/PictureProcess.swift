@@ -1,7 +1,7 @@
 import CVips
 import Glibc
 
-/// A process that reads a picture from its standard input, and writes the result to its output. It gets none of our files, connections or secrets.
+/// A process that reads a picture or video from its standard input, and writes the result to its output. It gets none of our files, connections or secrets.
 struct PictureProcess {
     private let pid: pid_t
     private let output: Int32
@@ -9,7 +9,8 @@ struct PictureProcess {
     /// A correct process never writes as much. One that does is ended.
     private static let outputLimit = 2 * ProcessedPicture.byteLimit
 
-    init(_ path: String, _ arguments: [String], input: Int32?) throws(PictureError) {
+    /// - Parameter result: a file for its standard output. We then receive its standard error instead.
+    init(_ path: String, _ arguments: [String], input: Int32?, result: Int32? = nil) throws(PictureError) {
         var ends: [Int32] = [-1, -1]
         let kind = Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue)
         guard socketpair(AF_UNIX, kind, 0, &ends) == 0 else { throw Self.problem(errno) }
@@ -22,8 +23,12 @@ struct PictureProcess {
         } else {
             posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0)
         }
-        posix_spawn_file_actions_adddup2(&actions, ends[1], STDOUT_FILENO)
-        posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0)
+        posix_spawn_file_actions_adddup2(&actions, result ?? ends[1], STDOUT_FILENO)
+        if result == nil {
+            posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0)
+        } else {
+            posix_spawn_file_actions_adddup2(&actions, ends[1], STDERR_FILENO)
+        }
         starling_vips_close_others(&actions)
         // Allow few arenas. Otherwise each thread reserves addresses for its own.
         var variables = [strdup("MALLOC_ARENA_MAX=2")]
@@ -48,25 +53,7 @@ struct PictureProcess {
     /// Waits until the process ends, and ends it when its time is over.
     /// - Parameter log: receives the reason if the process failed, because somebody may have tried to take it over.
     func output(within time: Duration, log: (String) -> Void = { _ in }) throws(PictureError) -> [UInt8] {
-        let deadline = ContinuousClock.now + time
-        var bytes: [UInt8] = []
-        var isOver = false
-        var buffer = [UInt8](repeating: 0, count: 1 << 16)
-        while !isOver {
-            let left = (deadline - .now) / .milliseconds(1)
-            var poll = pollfd(fd: output, events: Int16(POLLIN), revents: 0)
-            let isReady = Glibc.poll(&poll, 1, Int32(max(0, left)))
-            if isReady < 0, errno == EINTR { continue }
-            let count = isReady > 0 ? read(output, &buffer, buffer.count) : -1
-            if count > 0 { bytes += buffer[..<count] }
-            isOver = count <= 0 || bytes.count > Self.outputLimit
-            // This also ends a process that has closed its output and goes on. One that has ended already keeps its status.
-            if isOver { kill(pid, SIGKILL) }
-        }
-        close(output)
-        var status: Int32 = 0
-        while waitpid(pid, &status, 0) < 0, errno == EINTR {}
-        guard ContinuousClock.now < deadline else {
+        guard let (status, bytes) = wait(time, keeping: Self.outputLimit) else {
             throw .busy("This server has too much to do to look at pictures now. Try again in a minute.")
         }
         // The process crashed, or exceeded its limits.
@@ -77,8 +64,32 @@ struct PictureProcess {
         return bytes
     }
 
+    /// - Parameter limit: the number of bytes after which the process is ended.
+    /// - Returns: the status from `waitpid`, and what the process sent; nil if it ran out of time or was cancelled.
+    func wait(_ time: Duration, keeping limit: Int, isCancelled: () -> Bool = { false }) -> (
+        status: Int32, output: [UInt8]
+    )? {
+        let deadline = ContinuousClock.now + time
+        var bytes: [UInt8] = []
+        var isOver = false
+        var buffer = [UInt8](repeating: 0, count: 1 << 16)
+        while !isOver, .now < deadline, !isCancelled() {
+            var poll = pollfd(fd: output, events: Int16(POLLIN), revents: 0)
+            guard Glibc.poll(&poll, 1, 100) > 0 else { continue }
+            let count = read(output, &buffer, buffer.count)
+            if count > 0 { bytes += buffer[..<count] }
+            isOver = count <= 0 || bytes.count > limit
+        }
+        // This also ends a process that has closed its output and goes on. One that has ended already keeps its status.
+        kill(pid, SIGKILL)
+        close(output)
+        var status: Int32 = 0
+        while waitpid(pid, &status, 0) < 0, errno == EINTR {}
+        return isOver ? (status, bytes) : nil
+    }
+
     /// - Parameter status: the status from `waitpid`.
-    private static func ending(_ status: Int32, _ output: [UInt8]) -> String {
+    static func ending(_ status: Int32, _ output: [UInt8]) -> String {
         let signal = status & 0x7f
         guard signal == 0 else {
             return "was ended by signal \(signal), \(String(cString: strsignal(signal)))"

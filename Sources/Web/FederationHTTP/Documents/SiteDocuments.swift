@@ -116,6 +116,8 @@ struct SiteDocuments: Sendable {
             url: origin + shown.address, mediaType: try await microblog.pictures.image(image.id)?.type ?? "",
             description: shown.image.description, width: shown.image.width, height: shown.image.height)
         (picture.blurhash, picture.focus) = (shown.blurhash, shown.focus.map { [$0.x, $0.y] } ?? [])
+        (picture.kind, picture.milliseconds) = (shown.kind, shown.milliseconds)
+        if shown.kind != .image { picture.poster = shown.small.map { origin + $0.address } }
         return picture
     }
 

@@ -23,30 +23,19 @@ struct MediaProxy: Sendable {
         let tag = "\"\(file.name(ofPiece: 0).prefix(24))\""
         var headers: HTTPFields = [
             .cacheControl: "\(visibility.isClosed ? "private" : "public"), max-age=86400", .eTag: tag,
-            .acceptRanges: "bytes",
             .contentSecurityPolicy: "default-src 'none'; sandbox", .accessControlAllowOrigin: "*",
         ]
         if context.knows(tag) { return Response(status: .notModified, headers: headers) }
-        let asked = context.request.headers
-        var range = 0..<file.length
-        switch ByteRange(asked[.ifRange] ?? tag == tag ? asked[.range] : nil, length: file.length) {
-        case .whole: break
-        case .unsatisfiable:
-            return Response(status: .rangeNotSatisfiable, headers: [.contentRange: "bytes */\(file.length)"])
-        case .part(let part):
-            range = part
-            headers[.contentRange] = "bytes \(part.lowerBound)-\(part.upperBound - 1)/\(file.length)"
-        }
-        guard await media.bytes(range.prefix(1), of: file) != nil else { return Self.unavailable }
+        let first =
+            if case .part(let part) = context.range(ofLength: file.length, tag: tag) { part.prefix(1) } else { 0..<1 }
+        guard await media.bytes(first, of: file) != nil else { return Self.unavailable }
         headers[.contentType] = file.type
-        let body = context.fileBody(range, inPartsOf: 16 << 10) { part in
+        return context.fileResponse(length: file.length, headers: headers, inPartsOf: 16 << 10) { part in
             guard let bytes = await media.bytes(part, of: file) else {
                 throw APIError(.badGateway, "silence", "a remote file has changed, or its host does not respond")
             }
             return bytes
         }
-        return Response(
-            status: headers[.contentRange] == nil ? .ok : .partialContent, headers: headers, body: body)
     }
 
     private static var unavailable: Response {

@@ -1,11 +1,36 @@
+import HTTPTypes
 import HummingbirdCore
 import NIOCore
 
 extension RequestContext {
+    /// The part of a file that the request asks for. It is the whole file if `If-Range` names another version.
+    package func range(ofLength length: Int, tag: String?) -> ByteRange {
+        ByteRange(request.headers[.ifRange] ?? tag == tag ? request.headers[.range] : nil, length: length)
+    }
+
+    /// Responds with a file or a range of it: 200, 206 or 416.
+    /// - Parameter headers: they include the file's `ETag`.
+    package func fileResponse(
+        length: Int, headers: HTTPFields, inPartsOf partBytes: Int,
+        read: @escaping @Sendable (Range<Int>) async throws -> [UInt8]
+    ) -> Response {
+        var headers = headers
+        headers[.acceptRanges] = "bytes"
+        switch range(ofLength: length, tag: headers[.eTag]) {
+        case .whole:
+            return Response(status: .ok, headers: headers, body: fileBody(0..<length, inPartsOf: partBytes, read: read))
+        case .unsatisfiable:
+            return Response(status: .rangeNotSatisfiable, headers: [.contentRange: "bytes */\(length)"])
+        case .part(let part):
+            headers[.contentRange] = "bytes \(part.lowerBound)-\(part.upperBound - 1)/\(length)"
+            return Response(
+                status: .partialContent, headers: headers, body: fileBody(part, inPartsOf: partBytes, read: read))
+        }
+    }
 
     /// A body that is read in parts, as fast as the client takes them. A slow client holds two parts in memory.
     /// - Parameter read: returns at least the first byte of a range.
-    package func fileBody(
+    private func fileBody(
         _ range: Range<Int>, inPartsOf partBytes: Int, read: @escaping @Sendable (Range<Int>) async throws -> [UInt8]
     ) -> ResponseBody {
         let channel = connection.channel

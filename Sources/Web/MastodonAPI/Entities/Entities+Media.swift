@@ -12,9 +12,11 @@ extension Entities {
         picture(microblog.pictures.shown(image, of: owner.name, in: post, for: reader))
     }
 
-    func picture(_ shown: ShownPicture) -> JSON {
+    func picture(_ shown: ShownPicture) -> JSON { picture(shown, isReady: true) }
+
+    func picture(_ shown: ShownPicture, isReady: Bool) -> JSON {
         let image = shown.image
-        let duration: JSON = image.remote?.milliseconds.map { ["duration": .double(Double($0) / 1_000)] } ?? [:]
+        let duration: JSON = shown.milliseconds.map { ["duration": .double(Double($0) / 1_000)] } ?? [:]
         let original = Self.size(image.width, image.height).adding(duration)
         let preview =
             shown.small?.address ?? (shown.kind == .image ? shown.address : BlurredPoster.path(shown.blurhash))
@@ -24,7 +26,7 @@ extension Entities {
         if let focus = shown.focus { meta = meta.adding(["focus": ["x": .double(focus.x), "y": .double(focus.y)]]) }
         return [
             "id": .string(image.id.description), "type": .string(shown.kind.rawValue),
-            "url": .string(origin + shown.address),
+            "url": .text(isReady ? origin + shown.address : nil),
             "preview_url": .string(origin + preview), "remote_url": .text(shown.origin), "preview_remote_url": nil,
             "text_url": nil,
             "meta": meta,

@@ -20,15 +20,13 @@ extension MastodonAPI {
                 let description = call.parameters["description"] ?? ""
                 let image = try await microblog.pictures.upload(file, description: description, as: user, limits)
                 if let focus { try await microblog.pictures.focus(image.id, on: focus, as: user) }
-                return call.respond(call.entities.image(image, of: user.account))
+                // The first version of the route has no way to report that a file is not ready.
+                if version == "v1" { _ = await microblog.pictures.processed(image.id, within: .seconds(600)) }
+                return try await attachment(image.id, call, user, whileProcessing: .accepted)
             }
         }
         on(&routes, .get, "/api/v1/media/:id", needs: "write:media") { call, user in
-            let id = try call.id()
-            guard let record = try await microblog.pictures.image(id), record.owner == user.name else {
-                throw APIError.noRecord
-            }
-            return call.respond(call.entities.image(AttachedPicture(id, record), of: user.account))
+            try await attachment(call.id(), call, user)
         }
         on(&routes, .put, "/api/v1/media/:id", needs: "write:media") { call, user in
             let id = try call.id()
@@ -37,10 +35,7 @@ extension MastodonAPI {
             if let description = call.parameters["description"] {
                 _ = try await microblog.posts.describe(id, description, as: user)
             }
-            guard let record = try await microblog.pictures.image(id), record.owner == user.name else {
-                throw APIError.noRecord
-            }
-            return call.respond(call.entities.image(AttachedPicture(id, record), of: user.account))
+            return try await attachment(id, call, user)
         }
         on(&routes, .delete, "/api/v1/media/:id", needs: "write:media") { call, user in
             try await microblog.pictures.removePicture(try call.id(), as: user)
@@ -49,6 +44,20 @@ extension MastodonAPI {
         for (path, isSmall) in [("/media/:id", false), ("/media/:id/small", true)] {
             routes.on(.get, path, .page) { context in try await picture(context, isSmall: isSmall) }
         }
+    }
+
+    /// - Parameter status: the status for a file that is not converted yet. It has no `url` then.
+    private func attachment(
+        _ id: TupleID, _ call: Call, _ user: SignedInUser, whileProcessing status: HTTPResponse.Status = .partialContent
+    ) async throws -> Response {
+        guard let record = try await microblog.pictures.image(id), record.owner == user.name else {
+            throw APIError.noRecord
+        }
+        if let problem = record.problem { throw problem }
+        var response = call.respond(
+            call.entities.picture(microblog.pictures.shown(upload: id, record), isReady: !record.isProcessing))
+        if record.isProcessing { response.status = status }
+        return response
     }
 
     private static func focus(_ call: Call) throws -> PictureFocus? {
@@ -74,11 +83,14 @@ extension MastodonAPI {
     /// Clients use these limits to shrink a picture before they send it.
     func pictureLimits() async -> JSON {
         let limits = await microblog.pictures.pictureLimits()
+        let takesVideo = microblog.pictures.takesVideo
+        let types = limits.formats.flatMap(\.types) + (takesVideo ? VideoLimits.types : [])
         return [
-            "supported_mime_types": .array(limits.formats.flatMap(\.types).map { .string($0) }),
+            "supported_mime_types": .array(types.map { .string($0) }),
             "description_limit": .count(BlogLimits.pictureDescriptionLength), "image_size_limit": .count(limits.bytes),
-            "image_matrix_limit": .count(limits.pixels), "video_size_limit": 0, "video_frame_rate_limit": 0,
-            "video_matrix_limit": 0,
+            "image_matrix_limit": .count(limits.pixels), "video_size_limit": .count(takesVideo ? VideoLimits.bytes : 0),
+            "video_frame_rate_limit": .count(takesVideo ? VideoLimits.frameRate : 0),
+            "video_matrix_limit": .count(takesVideo ? VideoLimits.pixels : 0),
         ]
     }
 
@@ -114,15 +126,14 @@ extension MastodonAPI {
     private static func response(_ picture: ServedPicture, _ headers: HTTPFields, _ context: RequestContext) -> Response
     {
         var headers = headers
-        headers[.contentType] = picture.kind?.rawValue ?? "application/octet-stream"
+        headers[.contentType] = picture.type?.rawValue ?? "application/octet-stream"
         // A file that is no image was written directly into the tuplespace. Browsers must not show it under this server's name.
-        if picture.kind == nil { headers[.contentDisposition] = "attachment" }
-        let body = context.fileBody(0..<picture.content.byteCount, inPartsOf: 128 << 10) {
+        if picture.type == nil { headers[.contentDisposition] = "attachment" }
+        return context.fileResponse(length: picture.content.byteCount, headers: headers, inPartsOf: 128 << 10) {
             [content = picture.content] part in
             let piece = try await content.read(at: part.lowerBound, upTo: part.count)
             guard !piece.isEmpty else { throw BlobFailure(.damaged, "a picture is shorter than it was") }
             return piece
         }
-        return Response(status: .ok, headers: headers, body: body)
     }
 }

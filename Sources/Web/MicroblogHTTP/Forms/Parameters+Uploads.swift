@@ -8,8 +8,8 @@ import NIOCore
 import Pictures
 
 extension GatewayLimits {
-    /// Bytes of a request with pictures from an app: a profile's two pictures at their largest size, and the form around them.
-    package static let uploadBytes = 2 * PictureFile.byteLimit + formBytes
+    /// Bytes of a request with files from an app: a video and its thumbnail at their largest size, and the form around them.
+    package static let uploadBytes = VideoLimits.bytes + PictureFile.byteLimit + formBytes
 }
 
 /// A file that was sent with a form, and is stored on the disk.
@@ -18,10 +18,12 @@ package struct UploadedFile: Sendable {
     package fileprivate(set) var isEmpty = true
     /// The first 12 bytes, which tell the kind of file.
     fileprivate(set) var beginning: [UInt8] = []
-    /// Nil also if the file is larger than a picture may be. The rest of the form is still there.
+    /// Nil also if the file is larger than its kind may be. The rest of the form is still there.
     package fileprivate(set) var content: TemporaryFile?
     /// Counts the file's bytes against the limits of uploads, as long as this file exists.
     fileprivate let request: UploadSpace.Request?
+
+    var isVideoOrSound: Bool { PictureFile.isVideoOrSound(beginning: beginning) }
 }
 
 extension Parameters {
@@ -34,10 +36,9 @@ extension Parameters {
         guard context.mediaType == "multipart/form-data",
             let boundary = Multipart.boundary(context.request.headers[.contentType] ?? "")
         else { return try await read(context) }
-        // Nobody has looked at the file, which may well be a video.
-        let phrase = Phrase(
-            "This is too large: a picture has at most \(PictureFile.byteLimit >> 20) MB. Videos and audio cannot be posted here."
-        )
+        // A visitor gets their text back, too, but may not keep the server reading for long.
+        let limit = request == nil ? min(limit, GatewayLimits.uploadBytes) : limit
+        let phrase = BlogError.tooLargeAttachment.phrase
         var tooLarge = APIError(.contentTooLarge, "too-large", phrase.description)
         tooLarge.phrase = phrase
         do { try await context.letBodyCome(upTo: limit) } catch { throw tooLarge }
@@ -102,7 +103,8 @@ private struct FormWithFiles {
         if file.isEmpty { files[name]?.content = try request.file() }
         files[name]?.isEmpty = false
         guard let kept = files[name]?.content else { return }
-        guard kept.byteCount + content.count <= PictureFile.byteLimit else {
+        let limit = files[name]?.isVideoOrSound == true ? VideoLimits.bytes : PictureFile.byteLimit
+        guard kept.byteCount + content.count <= limit else {
             files[name]?.content = nil
             return
         }

@@ -12,9 +12,8 @@ extension PictureService {
         if user.role != .admin { try limits.count(.image, of: user.name.text) }
         guard let content = file.content else {
             if file.isEmpty { throw BlogError(.invalid, "The file is empty.") }
-            // Most videos are larger than pictures may be.
-            let isVideo = PictureFile.isVideoOrSound(beginning: file.beginning)
-            throw BlogError(isVideo ? .videoOrSound : .tooManyBytes(limit: PictureFile.byteLimit))
+            guard file.isVideoOrSound else { throw BlogError(.tooManyBytes(limit: PictureFile.byteLimit)) }
+            throw takesVideo && use == .post ? BlogError(video: .tooManyBytes) : BlogError(.videoOrSound)
         }
         return try await upload(content, for: use, description: description, as: user)
     }

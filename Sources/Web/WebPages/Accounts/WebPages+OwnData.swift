@@ -76,7 +76,7 @@ extension WebPages {
             person: { origin + PagePath.id(ofPerson: $0) },
             post: { origin + PagePath.id(ofPost: TupleID(UInt64($0) ?? 0)) },
             topic: { origin + (PagePath.topic($0) ?? PagePath.id(ofTopic: $0)) },
-            html: { TextHTML(origin: origin).html(ofPlain: $0) })
+            html: { TextHTML(origin: origin).html(of: $0) })
     }
 
     /// Sends the archive piece by piece, as fast as the client reads it.

@@ -1,3 +1,4 @@
+import Federation
 import RichText
 import ClusterStatus
 import HTTPServer
@@ -91,6 +92,14 @@ struct Feed: Sendable {
 
     private func html(of picture: ShownPicture) -> String {
         let (url, description) = (MessageHTML.escape(origin + picture.address), picture.image.description)
+        guard picture.kind == .image else {
+            // Feed readers without a player show the link.
+            let (tag, label) = (
+                picture.kind == .audio ? "audio" : "video", description.isEmpty ? url : MessageHTML.escape(description)
+            )
+            return
+                "<p><\(tag) src=\"\(url)\" controls preload=\"none\"></\(tag)><br><a href=\"\(url)\">\(label)</a></p>"
+        }
         return "<p><img src=\"\(url)\" alt=\"\(MessageHTML.escape(description))\"></p>"
     }
 

@@ -23,24 +23,25 @@ extension PostView {
     private func image(_ picture: Picture) -> String {
         let description = MessageHTML.escape(picture.description ?? say("Picture without a description"))
         return """
-            <a class="picture\(picture.isAnimated ? " animated" : "")" href="\(picture.url)"><img src="\(picture.smallURL)" alt="\(description)"\
+            <a class="picture\(picture.isAnimated ? " animated" : "")\(picture.description == nil ? "" : " described")" href="\(picture.url)"><img src="\(picture.smallURL)" alt="\(description)"\
             \(picture.description == nil ? pageLanguage : "") width="\(picture.width)" height="\(picture.height)" loading="lazy"></a>
             """
     }
 
-    /// Nothing is loaded before the reader plays it. The link is for files that the proxy or the browser does not take.
+    /// Nothing is loaded before the reader plays it. The link is for remote files that the proxy or the browser does not take.
     private func figure(_ file: Picture) -> String {
         let description = file.description.map { MessageHTML.escape($0) }
         let source =
             "src=\"\(file.url)\" controls preload=\"none\"" + (description.map { " aria-label=\"\($0)\"" } ?? "")
         let player =
             switch file.kind {
-            case .video:
-                "<video \(source) playsinline poster=\"\(file.smallURL)\" width=\"\(file.width)\" height=\"\(file.height)\"></video>"
+            case .video, .gifv:
+                "<video \(source)\(file.kind == .gifv ? " class=\"gifv\" muted loop" : "") playsinline poster=\"\(file.smallURL)\" width=\"\(file.width)\" height=\"\(file.height)\"></video>"
             case .audio: "<audio \(source)></audio>"
             case .image, .unknown: ""
             }
-        let link = HTMLRenderer(.preserved).link(to: file.origin ?? "", MessageHTML.escape(say("Open the file")))
+        let link =
+            file.origin.map { HTMLRenderer(.preserved).link(to: $0, MessageHTML.escape(say("Open the file"))) } ?? ""
         return
             "<figure class=\"attachment\">\(player)<figcaption class=\"quiet\"><bdi>\(description ?? "")</bdi> <span\(pageLanguage)>\(link)</span></figcaption></figure>\n"
     }

@@ -1,3 +1,4 @@
+import Federation
 import HTTPServer
 import MicroblogHTTP
 import HTTPTypes
@@ -129,8 +130,10 @@ extension WebPages {
         if !post.visibility.isClosed {
             preview.embedding = "\(origin)/api/oembed?format=json&url=\(PercentCoding.encode(preview.url))"
         }
-        if post.details.warning.isEmpty, !post.details.isSensitive, let picture = post.pictures.first {
-            preview.image = origin + picture.address
+        if post.details.warning.isEmpty, !post.details.isSensitive, let picture = post.pictures.first,
+            let address = picture.kind == .image ? picture.address : picture.small?.address
+        {
+            preview.image = origin + address
             preview.imageDescription = picture.image.description
             preview.size = "summary_large_image"
         } else {

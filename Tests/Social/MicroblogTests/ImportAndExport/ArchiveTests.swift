@@ -1,3 +1,6 @@
+import Pictures
+import Repository
+import RichText
 import Blobs
 import Federation
 import Foundation
@@ -217,7 +220,7 @@ struct ArchiveTests {
 
     private static let links = SiteLinks(
         person: { "https://here.example/users/\($0)" }, post: { "https://here.example/posts/\($0)" },
-        topic: { "https://here.example/tags/\($0)" }, html: { "<p>\($0)</p>" })
+        topic: { "https://here.example/tags/\($0)" }, html: { "<p>\($0.visibleText)</p>" })
 
     @Test("our own opens where a Mastodon archive opens, with everything at its place")
     func forMastodonReaders() async throws {
@@ -264,6 +267,31 @@ struct ArchiveTests {
                 let addresses = try #require(try json(list)["orderedItems"]).elements.compactMap(\.string)
                 #expect(addresses == ["https://here.example/posts/\(liked)"], "\(list)")
             }
+        }
+    }
+
+    @Test("videos come from Twitter's archive, are converted, and go round in our own")
+    func videos() async throws {
+        let clip = try SampleVideo.bytes(SampleVideo.clip + " -c:v mpeg4")
+        let script = """
+            import base64
+            variants = [{"url": "https://v.example/pl/a.m3u8?tag=1"}, {"url": "https://v.example/720/b.mp4?tag=1"}]
+            media = {"type": "video", "media_url_https": "https://v.example/c.jpg", "video_info": {"variants": variants}}
+            tweet = {"id": "7", "full_text": "rowing", "created_at": "Wed Oct 10 20:19:24 +0000 2018", "extended_entities": {"media": [media]}}
+            with zipfile.ZipFile(output := io.BytesIO(), "w") as archive:
+                archive.writestr("data/tweets.js", "window.YTD.tweets.part0 = " + json.dumps([{"tweet": tweet}]))
+                archive.writestr("data/tweets_media/7-b.mp4", base64.b64decode("\(Data(clip).base64EncodedString())"))
+
+            """
+        try await TestMicroblog.use({ $0.videos = VideoProcessor(launcher: nil) }) { test in
+            let (blog, bob, carol) = (test.microblog, try await test.signIn("bob"), try await test.signIn("carol"))
+            #expect(try await bring(made(by: script), to: blog, as: bob).leftOut.isEmpty)
+            var (archive, bytes) = (try await blog.archive(of: bob, Self.links), [UInt8]())
+            while let piece = try await archive.next() { bytes += piece }
+            #expect(String(decoding: bytes, as: UTF8.self).contains(#""mediaType":"video/mp4""#))
+            #expect(try await bring(bytes, to: blog, as: carol).posts == 1)
+            let id = try #require(try await blog.export(of: carol).posts.first?.pictures.first?.id)
+            #expect(try await blog.pictures.picture(id, key: nil, for: nil)?.type == .mp4)
         }
     }
 

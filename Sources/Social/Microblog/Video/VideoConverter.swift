@@ -1,0 +1,100 @@
+import InputFiles
+import Pictures
+import Timeouts
+import TupleSpace
+
+/// Converts pending uploads, one at a time at each server. If a server dies, its claim expires, and another one begins again.
+struct VideoConverter: BlogService {
+    let pictures: PictureService
+    let videos: VideoProcessor
+    /// The time after which another server takes over from one that died.
+    private let lease = Duration.seconds(15)
+
+    var database: BlogDatabase { pictures.database }
+
+    /// Runs until the task is cancelled.
+    func run() async {
+        var lastOwner: AccountName?
+        while !Task.isCancelled {
+            await Task.pause(for: .milliseconds(500))
+            // The oldest upload comes first, but one user's uploads take turns with those of others.
+            let pending = index.read { $0.media.pending }.sorted {
+                ($0.value == lastOwner ? 1 : 0, $0.key) < ($1.value == lastOwner ? 1 : 0, $1.key)
+            }
+            for (id, owner) in pending where pictures.takesVideo {
+                let wasFree = await log.attempt(to: "convert a video") { try await convertIfFree(TupleID(id)) }
+                if wasFree == false { continue }
+                // After a failure, another server gets the next attempt.
+                if wasFree == nil { await Task.pause(for: lease * 2) }
+                lastOwner = owner
+                break
+            }
+        }
+    }
+
+    /// - Returns: false if another server has the upload.
+    private func convertIfFree(_ id: TupleID) async throws -> Bool {
+        let claim = Claim([.string("conversion \(id)")], in: BlogSpaces.settings, of: database)
+        guard try await claim.state() == .free, try await claim.take(for: lease) else { return false }
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            group.addTask { try await convert(id) }
+            group.addTask { await keep(claim, for: id) }
+            try await group.next()
+            group.cancelAll()
+        }
+        return true
+    }
+
+    /// Renews the claim. It returns if the upload was deleted or finished, or another server has taken it over.
+    private func keep(_ claim: Claim, for id: TupleID) async {
+        while await Task.pause(for: lease / 3), index.read({ $0.media.pending[id.rawValue] != nil }) {
+            let isOurs = await log.attempt(to: "renew a claim") {
+                try await claim.renew(for: lease) ? true : try await claim.take(for: lease)
+            }
+            if isOurs == false { return }
+        }
+    }
+
+    private func convert(_ id: TupleID) async throws {
+        guard let record = try await pictures.image(id), record.isProcessing else { return }
+        // The file is not at fault if it cannot be fetched or the disk is full, so that is no attempt.
+        let original = try await pictures.uploads.copy(of: pictures.open(record, .null, isSmall: false))
+        // The attempt counts before it begins, in case that it ends this server.
+        let counted = try await pictures.changePending(id) { record in
+            guard case .pending(let attempts, let mark)? = record.files?.recording?.state else { return }
+            record.files?.recording?.state =
+                attempts < VideoLimits.attempts ? .pending(attempts: attempts + 1, mark: mark) : .failed(.tooMuchWork)
+        }
+        guard counted?.isProcessing == true else { return }
+        do {
+            let directory = pictures.uploads.directory
+            let made = try await videos.process(
+                original, videos.probe(original, in: directory), converts: true, in: directory)
+            let ready = try await pictures.store(made, of: record.owner)
+            try await pictures.changePending(id) { record in
+                let upload = record
+                record = ready
+                record.description = upload.description
+                record.files?.focus = upload.files?.focus
+                record.files?.recording?.source = upload.files?.full
+            }
+        } catch let error as VideoError {
+            try await pictures.changePending(id) { $0.files?.recording?.state = .failed(error) }
+        }
+    }
+}
+
+extension PictureService {
+    /// Changes a pending upload by compare-and-swap. Its owner may describe it while a server finishes it.
+    /// - Returns: the new record; nil if the upload is gone, or no longer pending.
+    @discardableResult
+    func changePending(_ id: TupleID, _ body: (inout PictureRecord) -> Void) async throws -> PictureRecord? {
+        while let (old, content) = try await stored(id, .linearizable), old.isProcessing {
+            try Task.checkCancellation()
+            var record = old
+            body(&record)
+            if try await replace(old.fields(content), by: record) { return record }
+        }
+        return nil
+    }
+}

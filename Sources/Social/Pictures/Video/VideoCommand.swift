@@ -1,0 +1,19 @@
+import CSandbox
+import Glibc
+
+/// The process that limits itself, enters the sandbox, and becomes ffmpeg or ffprobe.
+public enum VideoCommand {
+    /// The exit status if the program did not start. The dynamic linker uses it, too.
+    static let notStarted: Int32 = 127
+
+    /// - Parameter isConversion: whether the program may compute for hours, at the lowest priority.
+    public static func run(_ arguments: [String], isConversion: Bool) -> Never {
+        ProcessLimits(
+            memoryBytes: 2 << 30, processorSeconds: isConversion ? 4 * 3_600 : 60, fileBytes: VideoLimits.bytes + 1
+        ).apply()
+        if isConversion { setpriority(Int32(PRIO_PROCESS.rawValue), 0, 19) }
+        starling_sandbox_run(arguments.map { strdup($0) } + [nil])
+        perror("the sandbox did not start")
+        _exit(notStarted)
+    }
+}

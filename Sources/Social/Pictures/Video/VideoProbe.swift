@@ -1,0 +1,85 @@
+/// What ffprobe reports about a file. A file may have taken ffprobe over, so all numbers are checked.
+public struct VideoProbe: Sendable {
+    struct Stream: Sendable {
+        var index: Int
+        fileprivate var fields: [Substring: Substring] = [:]
+
+        subscript(name: Substring) -> Substring { fields[name] ?? "" }
+
+        /// Zero if the field is missing or absurd.
+        func number(_ name: Substring) -> Int { Int32(self[name]).map(Int.init) ?? 0 }
+
+        var packets: Int { number("nb_read_packets") }
+        var isHDR: Bool { ["smpte2084", "arib-std-b67"].contains(self["color_transfer"]) }
+    }
+
+    static let arguments = [
+        "-count_packets", "-of", "flat", "-show_entries",
+        "format=format_name,duration:stream_disposition=attached_pic:stream_side_data=rotation:stream=codec_type,codec_name,width,height,"
+            + "sample_aspect_ratio,pix_fmt,color_transfer,field_order,channels,nb_read_packets",
+    ]
+
+    /// The first stream of each kind. All others are dropped, because data tracks can hold locations.
+    let video: Stream?
+    let audio: Stream?
+    private let container: Substring
+    /// An estimate if the file does not say it, as in recordings by browsers.
+    public let milliseconds: Int
+
+    public var hasVideo: Bool { video != nil }
+    public var hasSound: Bool { audio != nil }
+    var frameRate: Int { (video?.packets ?? 0) * 1_000 / milliseconds }
+
+    /// The size on a screen: upright, and with square pixels. Zero for audio.
+    public var size: (width: Int, height: Int) {
+        guard let video else { return (0, 0) }
+        var (width, height) = (video.number("width"), video.number("height"))
+        let shape = video["sample_aspect_ratio"].split(separator: ":").compactMap { UInt16($0).map(Int.init) }
+        if shape.count == 2, !shape.contains(0) { width = max(1, width * shape[0] / shape[1]) }
+        return abs(video.number("rotation")) % 180 == 90 ? (height, width) : (width, height)
+    }
+
+    /// Whether all browsers play the streams as they are.
+    public var isPlayable: Bool {
+        if let audio, !["aac", "mp3"].contains(audio["codec_name"]) { return false }
+        guard let video else { return true }
+        return video["codec_name"] == "h264" && ["yuv420p", "yuvj420p"].contains(video["pix_fmt"]) && !video.isHDR
+            && ["progressive", "unknown"].contains(video["field_order"]) && frameRate <= VideoLimits.frameRate
+            // Older containers lack the times that MP4 needs.
+            && ["mov", "matroska"].contains(container.prefix { $0 != "," })
+    }
+
+    /// - Parameter report: lines such as `streams.stream.0.width=640`.
+    init(_ report: String) throws(VideoError) {
+        var format = Stream(index: 0)
+        var streams: [Int: Stream] = [:]
+        for line in report.split(separator: "\n") {
+            let sides = line.split { $0 == "=" || $0 == "\"" }
+            guard sides.count == 2, case let path = sides[0].split(separator: "."), let name = path.last else {
+                continue
+            }
+            if path[0] == "format" {
+                format.fields[name] = sides[1]
+            } else if path[0] == "streams", path.count > 3, let index = UInt8(path[2]).map(Int.init) {
+                streams[index, default: Stream(index: index)].fields[name] = sides[1]
+            }
+        }
+        let all = streams.values.sorted { $0.index < $1.index }
+        video = all.first { $0["codec_type"] == "video" && $0.number("attached_pic") == 0 }
+        // Phones add spatial audio that ffmpeg does not know.
+        let sounds = all.filter { $0["codec_type"] == "audio" && $0.packets > 0 }
+        audio = sounds.first { $0["codec_name"] != "unknown" } ?? sounds.first
+        container = format["format_name"]
+        // A stream whose data is in another file has no packets.
+        guard let main = video ?? audio, main.packets > 0,
+            ![video, audio].contains(where: { $0?["codec_name"] == "unknown" })
+        else { throw .unreadable }
+        let seconds = Double(format["duration"]).flatMap { $0 > 0 ? $0 : nil } ?? Double(main.packets) / 25
+        let minutes = video == nil ? VideoLimits.audioMinutes : VideoLimits.videoMinutes
+        guard seconds < Double(minutes * 60 + 1), video?.packets ?? 0 <= VideoLimits.frames else { throw .tooLong }
+        milliseconds = max(1, Int(seconds * 1_000))
+        guard let video else { return }
+        guard video.number("width") > 0, video.number("height") > 0 else { throw .unreadable }
+        guard video.number("width") * video.number("height") <= VideoLimits.pixels else { throw .tooManyPixels }
+    }
+}

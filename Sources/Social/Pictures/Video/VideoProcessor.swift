@@ -1,0 +1,117 @@
+import Glibc
+import InputFiles
+import Synchronization
+
+/// A video or sound that all browsers play, without metadata.
+public struct ProcessedVideo: Sendable {
+    public var file: TemporaryFile
+    public var probe: VideoProbe
+    /// A frame as a JPEG; nil for audio.
+    public var poster: TemporaryFile?
+
+    public var type: String { probe.hasVideo ? "video/mp4" : probe.isMP3 ? "audio/mpeg" : "audio/mp4" }
+}
+
+/// Runs ffprobe and ffmpeg in a sandbox. They get files without names, so nothing stays on the disk if a server is killed.
+///
+/// The functions throw a `VideoError` if the file is at fault. After other errors, a second attempt may succeed.
+public struct VideoProcessor: Sendable {
+    /// No format in this list reads other files, as playlists do.
+    private static let formats = "mov,matroska,ogg,avi,asf,flv,mpeg,mpegvideo,mp3,aac,flac,wav,aiff,caf,amr"
+    /// Unlike pipes, these paths allow seeking. Decoders round sizes up, and a stream may grow after its first frame.
+    private static let input = [
+        "-v", "error", "-protocol_whitelist", "file", "-format_whitelist", formats, "-threads", "2", "-max_pixels",
+        "\(4 * VideoLimits.pixels)",
+        "-i", "/proc/self/fd/0",
+    ]
+    private static let output = ["-truncate", "0", "-y", "/proc/self/fd/1"]
+
+    private let folder: Substring
+    private let launcher: String?
+    private let log: @Sendable (String) -> Void
+
+    public var isSandboxed: Bool { launcher != nil }
+
+    /// Returns nil if no folder of `PATH` has ffmpeg and ffprobe.
+    /// - Parameter launcher: the path of `starling`, whose hidden command `video` enters the sandbox. Nil only for tests.
+    public init?(launcher: String?, log: @escaping @Sendable (String) -> Void = { _ in }) {
+        let folders = (getenv("PATH").map { String(cString: $0) } ?? "/usr/bin").split(separator: ":")
+        guard
+            let folder = folders.first(where: {
+                access("\($0)/ffmpeg", X_OK) == 0 && access("\($0)/ffprobe", X_OK) == 0
+            })
+        else { return nil }
+        (self.folder, self.launcher, self.log) = (folder, launcher, log)
+    }
+
+    /// Reads all packets without decoding them, and checks the limits.
+    /// - Parameter directory: the place for temporary files.
+    public func probe(_ file: TemporaryFile, in directory: String) async throws -> VideoProbe {
+        guard file.byteCount <= VideoLimits.bytes else { throw VideoError.tooManyBytes }
+        let report = try await run(
+            "ffprobe", Self.input + VideoProbe.arguments, file, in: directory, isConversion: false)
+        return try VideoProbe(String(decoding: report.bytes(upTo: 1 << 20), as: UTF8.self))
+    }
+
+    /// - Parameter converts: whether to encode the streams again, which may take hours. Otherwise they must be playable.
+    public func process(_ file: TemporaryFile, _ known: VideoProbe, converts: Bool, in directory: String) async throws
+        -> ProcessedVideo
+    {
+        func ffmpeg(_ options: [String], _ file: TemporaryFile, isConversion: Bool = false) async throws
+            -> TemporaryFile
+        {
+            let arguments = ["-nostdin", "-filter_threads", "2"] + Self.input + options + Self.output
+            return try await run("ffmpeg", arguments, file, in: directory, isConversion: isConversion)
+        }
+        let result = try await ffmpeg(converts ? known.converting : known.remuxing, file, isConversion: converts)
+        var made = ProcessedVideo(file: result, probe: try await probe(result, in: directory))
+        guard made.probe.hasVideo == known.hasVideo, made.probe.hasSound == known.hasSound else {
+            throw VideoError.unreadable
+        }
+        guard known.hasVideo else { return made }
+        // A still picture with music may have only one frame.
+        for isFirstFrame in [false, true] {
+            made.poster = try await ffmpeg(made.probe.poster(isFirstFrame: isFirstFrame), result)
+            if made.poster?.byteCount != 0 { return made }
+        }
+        throw VideoError.unreadable
+    }
+
+    /// - Returns: the program's standard output.
+    private func run(
+        _ name: String, _ arguments: [String], _ file: TemporaryFile, in directory: String, isConversion: Bool
+    ) async throws -> TemporaryFile {
+        let sandbox = launcher.map { [$0, "video"] + (isConversion ? ["--conversion"] : []) + ["--"] } ?? []
+        let words = sandbox + ["\(folder)/\(name)"] + arguments
+        let result = try TemporaryFile(in: directory)
+        let isCancelled = Mutex(false)
+        let ending = try await withTaskCancellationHandler {
+            try await blocking {
+                try PictureProcess(
+                    words[0], Array(words.dropFirst()), input: file.descriptor, result: result.descriptor
+                )
+                .wait(.seconds(isConversion ? 6 * 3_600 : 120), keeping: 4 << 20) { isCancelled.withLock { $0 } }
+            }
+        } onCancel: {
+            isCancelled.withLock { $0 = true }
+        }
+        try Task.checkCancellation()
+        guard result.byteCount <= VideoLimits.bytes else { throw VideoError.tooManyBytes }
+        guard let (status, output) = ending else { throw VideoError.tooMuchWork }
+        try check(status, String(decoding: output.suffix(4_096), as: UTF8.self), of: name)
+        return result
+    }
+
+    private func check(_ status: Int32, _ errors: String, of name: String) throws {
+        let signal = status & 0x7f
+        guard signal == 0, status >> 8 != VideoCommand.notStarted, !errors.contains("No space left on device") else {
+            let hint = signal == SIGSYS ? ". The service must allow the system call landlock_add_rule" : ""
+            log("\(name) \(PictureProcess.ending(status, [])): \(String(errors.suffix(200)).debugDescription)\(hint)")
+            throw PictureError.busy("This server cannot process the file now. If this happens again, tell an admin.")
+        }
+        // ffmpeg succeeds with a file whose end is missing.
+        guard status == 0, !errors.contains("partial file"), !errors.contains("ended prematurely") else {
+            throw VideoError.unreadable
+        }
+    }
+}

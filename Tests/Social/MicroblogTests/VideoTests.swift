@@ -1,0 +1,106 @@
+import Blobs
+import Federation
+import InputFiles
+import Pictures
+import Repository
+import Testing
+import TupleSpace
+
+@testable import Microblog
+
+@Suite("Video and audio", .serialized)
+struct VideoTests {
+    /// A server with ffmpeg, whose converter runs only when the test says so.
+    private func withUpload(_ body: (TestMicroblog, PictureService, SignedInUser, Draft) async throws -> Void)
+        async throws
+    {
+        try await TestMicroblog.use { test in
+            let (plain, bob) = (test.microblog.pictures, try await test.signIn("bob"))
+            let pictures = PictureService(
+                database: plain.database, blobs: plain.blobs, processor: plain.processor,
+                videos: VideoProcessor(launcher: nil), uploads: plain.uploads,
+                looseImageMilliseconds: 3_600_000)
+            var draft = Draft(message: "rowing")
+            draft.details.images = [
+                try await pictures.upload(SampleVideo.bytes(SampleVideo.clip + " -c:v mpeg4"), description: "", as: bob)
+            ]
+            try await body(test, pictures, bob, draft)
+        }
+    }
+
+    private func convert(_ id: TupleID, _ pictures: PictureService) async throws -> PictureRecord? {
+        let converter = VideoConverter(pictures: pictures, videos: try #require(pictures.videos))
+        let running = Task { await converter.run() }
+        defer { running.cancel() }
+        return await pictures.processed(id, within: .seconds(90))
+    }
+
+    @Test("the original is never served or posted, and a waiting post appears after the conversion")
+    func pending() async throws {
+        try await withUpload { test, pictures, bob, draft in
+            let (posts, id) = (test.microblog.posts, draft.details.images[0].id)
+            let original = try #require(try await pictures.image(id)?.files?.full)
+            for isSmall in [false, true] {
+                #expect(try await pictures.picture(id, isSmall: isSmall, key: nil, for: "bob") == nil)
+            }
+            await expectProblem(.invalid) { _ = try await posts.post(draft, as: bob) }
+            let later = try await posts.postWhenProcessed(draft, as: bob)
+            await expectProblem(.invalid) { _ = try await posts.publish(scheduled: later.id, as: bob) }
+            await posts.postScheduled(upTo: later.time)
+            #expect(try !posts.scheduledPost(later.id, of: bob).isMissed(at: later.time + 600_000))
+            _ = try await pictures.describe(id, "a boat", as: bob)
+
+            let record = try #require(try await convert(id, pictures))
+            #expect(record.isReady && record.kind == .video && record.description == "a boat")
+            #expect(!pictures.index.read { $0.media.blobs }.contains(original))
+            #expect(try await pictures.digest(ofPicture: id) == original.bytes)
+            try await eventually("the post is found") {
+                try await test.microblog.timelines.search("rowing has:video", limit: 5, for: nil).count == 1
+            }
+            #expect(try await pictures.picture(id, key: nil, for: nil)?.type == .mp4)
+            var both = draft
+            both.details.images.append(try await pictures.upload(Array(smallGIF().utf8), description: "", as: bob))
+            await expectProblem(.invalid) { _ = try await posts.post(both, as: bob) }
+        }
+    }
+
+    @Test("after three attempts the conversion fails, and its author keeps the post")
+    func attempts() async throws {
+        try await withUpload { test, pictures, bob, draft in
+            let (posts, id) = (test.microblog.posts, draft.details.images[0].id)
+            let later = try await posts.postWhenProcessed(draft, as: bob)
+            try await pictures.changePending(id) { $0.files?.recording?.state = .pending(attempts: 3, mark: 1) }
+            #expect(try await convert(id, pictures)?.problem == BlogError(video: .tooMuchWork))
+            try await eventually("the post is held") { try posts.scheduledPost(later.id, of: bob).isHeld }
+            #expect(try await pictures.picture(id, key: nil, for: "bob") == nil)
+            await expectProblem(.invalid) { _ = try await posts.post(draft, as: bob) }
+        }
+    }
+
+    @Test("no video is taken while an earlier release runs, because it would delete the parts")
+    func oldCluster() async throws {
+        try await TestMicroblog.use({ ($0.videos, $0.featureLevel) = (VideoProcessor(launcher: nil), { 8 }) }) { test in
+            await expectProblem(.invalid) {
+                _ = try await test.microblog.pictures.upload(
+                    SampleVideo.bytes(SampleVideo.clip), description: "", as: test.signIn("bob"))
+            }
+        }
+    }
+
+    @Test("a file of several parts is read across their ends, and backups and the index know every part")
+    func parts() async throws {
+        try await withUpload { _, pictures, _, draft in
+            let size = PartedFile.partBytes
+            let bytes = [UInt8](repeating: 1, count: size) + [UInt8](repeating: 2, count: size) + [3]
+            let parts = try await PartedFile.store(TemporaryFile(bytes, in: "/tmp"), in: pictures.blobs)
+            let file = PartedFile(parts, byteCount: bytes.count, in: pictures.blobs)
+            #expect(try await file.read(at: size - 1, upTo: 3) == [1, 2, 2])
+            #expect(try await file.read(at: 2 * size - 1, upTo: 9) == [2, 3])
+            let record = try #require(
+                try await pictures.changePending(draft.details.images[0].id) { $0.files?.recording?.parts = parts })
+            #expect(
+                Tuple(record.fields()).blobs.isSuperset(of: parts)
+                    && pictures.index.read { $0.media.blobs }.isSuperset(of: parts))
+        }
+    }
+}
