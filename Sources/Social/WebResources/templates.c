@@ -148,6 +148,9 @@ static const unsigned char postform_mustache[] = {
 static const unsigned char preferences_mustache[] = {
 #embed "Templates/preferences.mustache"
 };
+static const unsigned char explore_mustache[] = {
+#embed "Templates/explore.mustache"
+};
 static const unsigned char federation_mustache[] = {
 #embed "Templates/federation.mustache"
 };
@@ -165,6 +168,9 @@ static const unsigned char scheduled_mustache[] = {
 };
 static const unsigned char search_mustache[] = {
 #embed "Templates/search.mustache"
+};
+static const unsigned char searchfield_mustache[] = {
+#embed "Templates/searchfield.mustache"
 };
 static const unsigned char settings_mustache[] = {
 #embed "Templates/settings.mustache"
@@ -250,12 +256,14 @@ const struct web_resource web_templates[] = {
     {"personlists.mustache", personlists_mustache, sizeof personlists_mustache},
     {"postform.mustache", postform_mustache, sizeof postform_mustache},
     {"preferences.mustache", preferences_mustache, sizeof preferences_mustache},
+    {"explore.mustache", explore_mustache, sizeof explore_mustache},
     {"federation.mustache", federation_mustache, sizeof federation_mustache},
     {"queues.mustache", queues_mustache, sizeof queues_mustache},
     {"relation.mustache", relation_mustache, sizeof relation_mustache},
     {"relays.mustache", relays_mustache, sizeof relays_mustache},
     {"scheduled.mustache", scheduled_mustache, sizeof scheduled_mustache},
     {"search.mustache", search_mustache, sizeof search_mustache},
+    {"searchfield.mustache", searchfield_mustache, sizeof searchfield_mustache},
     {"settings.mustache", settings_mustache, sizeof settings_mustache},
     {"site.mustache", site_mustache, sizeof site_mustache},
     {"someone.mustache", someone_mustache, sizeof someone_mustache},

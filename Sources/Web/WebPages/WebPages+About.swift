@@ -64,7 +64,7 @@ extension WebPages {
     private static func joining(_ rule: SignUpRule, _ say: Language) -> String {
         switch rule {
         case .open: say("Anyone can sign up.")
-        case .invitation: say("You need an invitation. Ask somebody who is here already.")
+        case .invitation: say("You need an invitation. Ask an admin or a moderator.")
         case .closed: say("Nobody can sign up at the moment.")
         }
     }

@@ -60,6 +60,8 @@ package struct WebPages: Sendable {
         addQuotes(to: &routes)
         addPolls(to: &routes)
         addReading(to: &routes)
+        addNotifications(to: &routes)
+        addExplore(to: &routes)
         addSearch(to: &routes)
         addMessages(to: &routes)
         addCluster(to: &routes)
@@ -139,5 +141,5 @@ package struct WebPages: Sendable {
     }
 
     static let contentPolicy =
-        "default-src 'self'; style-src 'sha256-\(Asset.styleDigest)'; object-src 'none'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'"
+        "default-src 'self'; style-src 'sha256-\(Asset.styleDigest)' 'sha256-\(PageStyle.settingsDigest)'; object-src 'none'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'"
 }

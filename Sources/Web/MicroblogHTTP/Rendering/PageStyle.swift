@@ -1,5 +1,13 @@
+import HTTPServer
+import TupleJSON
+import Sodium
+
 /// The stylesheet as pages contain it, without comments, needless spaces and the zero of `0.5rem`.
-enum PageStyle {
+package enum PageStyle {
+    /// The rules that only the pages of settings, administration and servers contain.
+    package static let settings = packed(String(decoding: Resource.bytes("settings.css"), as: UTF8.self))
+    package static let settingsDigest = Base64.encode(SHA256.hash(Array(settings.utf8)))
+
     /// - Parameter style: comments must have their own lines. Quoted texts must not contain braces, fractions, or spaces after punctuation.
     static func packed(_ style: String) -> String {
         let lines = style.split(separator: "\n").map { $0.drop { $0 == " " } }.filter { !$0.hasPrefix("/*") }

@@ -14,7 +14,8 @@ package struct TextHTML {
     ///   - emoji: those that become pictures.
     ///   - showsQuote: whether the reader gets the quoted post, or the reason why not.
     package func html(of text: FormattedText, emoji: [CustomEmoji] = [], showsQuote: Bool = false) -> String {
-        var renderer = renderer(origin == nil ? .preserved : .paragraphs)
+        // Between blocks, an empty line would make a wider gap than their margins do.
+        var renderer = renderer(origin == nil && !text.hasBlocks ? .preserved : .paragraphs)
         (renderer.emoji, renderer.hidesQuoteLink) = (emoji, showsQuote)
         return renderer.html(of: text)
     }

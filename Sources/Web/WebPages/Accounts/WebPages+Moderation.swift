@@ -137,7 +137,7 @@ extension WebPages {
             face: Avatar.url(named: name, account),
             url: account.flatMap { $0.remote == nil ? "/admin/people/\($0.name)" : PagePath.person($0.name) },
             history: Self.history(records, say),
-            isElsewhere: account?.remote != nil, isSuspended: account?.standing == .suspended,
+            isRemote: account?.remote != nil, isSuspended: account?.standing == .suspended,
             canSuspend: account.map { $0.name != user.name && ($0.role < user.role || user.role == .admin) } ?? false,
             hasSeveral: reports.count > 1,
             reports: reports.map { report in
@@ -235,7 +235,7 @@ struct ModerationView: FramedView {
         var url: String?
         var history: String
         /// Whether the account is on another instance. Then the person never signs in here.
-        var isElsewhere: Bool
+        var isRemote: Bool
         var isSuspended: Bool
         /// Moderators can suspend people with a lower role, admins everybody except themselves.
         var canSuspend: Bool

@@ -44,6 +44,13 @@ extension WebPages {
             hint: say("Letters A to Z, digits and underscores"))
     }
 
+    private static func displayNameField(_ say: Language) -> FormPage.Field {
+        .init(
+            name: "display_name", label: say("Display name"), autocomplete: "name",
+            hint: say("Optional. It is shown above your posts, and may have spaces and any letters."),
+            isRequired: false, isProse: true)
+    }
+
     private static func newPassword(_ say: Language) -> FormPage.Field {
         .init(
             name: "password", label: say("Password"), type: "password", autocomplete: "new-password",
@@ -83,8 +90,11 @@ extension WebPages {
         ]
         form.frame.path = "/login?back=\(PercentCoding.encode(back))"
         if viewer.hasAccounts {
-            let answer = [say("Ask for a new one: \(helpers(say))")] + howToAsk(say)
-            let html = answer.map { withLinks($0) }.joined(separator: "<br>")
+            let contact = ContactView(helpers(say))
+            let link =
+                contact.url.map { PostView.anchor($0, "", MessageHTML.escape(contact.text)) } ?? withLinks(contact.text)
+            let request = PostView.filled(say("Ask for a new one: \(PostView.hole)"), link)
+            let html = ([request] + howToAsk(say).map(MessageHTML.escape)).joined(separator: "<br>")
             form.help = .init(question: say("Forgot your password?"), html: html)
         }
         return form
@@ -127,7 +137,7 @@ extension WebPages {
         let say = viewer.say
         var form = await form(
             say("Sign up"), viewer, action: "/signup", button: say("Create account"),
-            fields: [Self.nameField(say), Self.newPassword(say)], hidden: [("back", back)])
+            fields: [Self.nameField(say), Self.newPassword(say), Self.displayNameField(say)], hidden: [("back", back)])
         // If anybody can sign up, do not ask for an invitation.
         var asksForInvitation = true
         if !invitation.isEmpty {
@@ -174,13 +184,21 @@ extension WebPages {
         let form = try await signUpForm(viewer, invitation: invitation, back: back)
         do {
             let agent = Self.agent(context)
+            var profile = Profile()
+            profile.displayName = entered["display_name"] ?? ""
+            profile = try profile.checked()
             let signedIn = try await passwords.signUp(as: name, isInvited: !invitation.isEmpty, context) {
                 _ = try await microblog.accounts.signUp(name: name, password: password, invitation: invitation)
             } then: {
                 try await microblog.sessions.signIn(name: name, password: password, application: agent)
             }
             // Home shows new people whom they can follow.
-            return try await welcome(signedIn, context, to: back == "/" ? "/home" : back)
+            var next = back == "/" ? "/home" : back
+            // The account exists now, so the form cannot be sent again. The user can enter a name that was not saved in the settings.
+            if !profile.displayName.isEmpty, (try? await microblog.accounts.update(profile, of: signedIn.user)) == nil {
+                next = SettingsPage.profile.rawValue
+            }
+            return try await welcome(signedIn, context, to: next)
         } catch { return try again(form, error) }
     }
 

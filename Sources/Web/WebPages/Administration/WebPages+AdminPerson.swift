@@ -146,7 +146,7 @@ extension WebPages {
     ) async throws -> FlashMessage {
         let (name, say) = (AccountName(context.parameter("name")), Self.language(context))
         if name.isRemote, microblog.federation.setting != nil {
-            let notice = try await suspend(elsewhere: name, standing == .suspended, by: user, form, say)
+            let notice = try await suspend(remote: name, standing == .suspended, by: user, form, say)
             if isReported, standing == .suspended {
                 try await microblog.moderation.resolveReports(about: name, by: user)
             }

@@ -30,7 +30,7 @@ extension WebPages {
             try await microblog.federationAdmin.turnOn(
                 by: user, among: members, isOnlyForAllowed: form["allowed"].map { $0 == "yes" },
                 accountDomain: form["domain"].flatMap { $0.trimmed.isEmpty ? nil : $0.trimmed })
-            return say("Federation is on. Other instances can find people here within a minute.")
+            return say("Federation is on. Other instances can find local users within a minute.")
         }
         on("off") { user, _, say in
             try await microblog.federationAdmin.turnOff(by: user)
@@ -103,7 +103,7 @@ extension WebPages {
 
     /// Blocks a remote user, or ends that. Moderators use the same buttons as for local users.
     func suspend(
-        elsewhere name: AccountName, _ isSuspended: Bool, by user: SignedInUser, _ form: Parameters, _ say: Language
+        remote name: AccountName, _ isSuspended: Bool, by user: SignedInUser, _ form: Parameters, _ say: Language
     ) async throws -> FlashMessage {
         try await microblog.federationAdmin.suspend(name, isSuspended, reason: form["reason"] ?? "", by: user)
         return FlashMessage(

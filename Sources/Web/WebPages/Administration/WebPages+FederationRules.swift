@@ -131,6 +131,6 @@ extension WebPages {
         let people = found.people.prefix(20).map { "@\($0.name) (\(say.number($0.follows)))" }
         let more = found.people.count > people.count ? ", …" : ""
         return say(
-            "People here who lose followers, or people whom they follow: \(people.joined(separator: ", ") + more)")
+            "Local users who lose followers, or people whom they follow: \(people.joined(separator: ", ") + more)")
     }
 }

@@ -14,15 +14,14 @@ struct Frame: Sendable {
         var icon: String
         var label: String
         var isCurrent: Bool
-        /// Whether only phones show the tab, because the post form is not always visible there.
-        var isForPhones = false
+
         /// The number of new items, or nil if there are none.
         var news: String?
         /// The id by which the page's script finds the tab.
         var id: String?
     }
 
-    enum Place: Sendable { case home, everyone, search, compose, notifications, messages }
+    enum Place: Sendable { case home, everyone, explore, compose, notifications, messages, bookmarks, likes, lists }
 
     /// The signed-in user.
     struct Reader: Sendable {
@@ -58,7 +57,12 @@ struct Frame: Sendable {
     var preview: LinkPreview?
     /// Whether search engines are asked to leave the page out.
     var isUnlisted = false
+    /// Whether the page needs `settings.css`.
+    var hasSettingsStyle: Bool
+    /// The main links. Phones show them in the bar at the bottom, which has room for five.
     var tabs: [Tab]
+    /// Further links. Phones show the first one at the top, and the others in the user's menu.
+    var moreTabs: [Tab]
     var reader: Reader?
     /// The address for signing in, or nil if the viewer is signed in or there are no accounts.
     var signIn: String?
@@ -83,6 +87,8 @@ protocol FramedView: Sendable {
 }
 
 extension WebPages {
+    private static let settingsPaths = ["/account", "/admin", "/moderation", "/cluster", "/spaces"]
+
     /// - Parameter path: the page's own path, for the links to the same page of other servers.
     func frame(
         _ title: String, at path: String, _ viewer: Viewer, place: Frame.Place? = nil, banner: String? = nil
@@ -93,8 +99,10 @@ extension WebPages {
                 Frame.Other(name: member.name, url: $0 + path, isReachable: member.isReachable)
             }
         }
+        let tabs = await tabs(viewer, place)
         return Frame(
-            language: say.code, title: title, site: microblog.site.current.name, tabs: await tabs(viewer, place),
+            language: say.code, title: title, site: microblog.site.current.name,
+            hasSettingsStyle: Self.settingsPaths.contains(where: path.hasPrefix), tabs: tabs.main, moreTabs: tabs.more,
             reader: reader(viewer),
             signIn: viewer.hasAccounts && viewer.user == nil ? "/login?back=\(PercentCoding.encode(path))" : nil,
             server: status.server, others: others, hasOthers: !others.isEmpty, path: path,
@@ -102,25 +110,28 @@ extension WebPages {
             renewedCookie: viewer.renewedCookie, sent: viewer.sent)
     }
 
-    private func tabs(_ viewer: Viewer, _ place: Frame.Place?) async -> [Frame.Tab] {
+    private func tabs(_ viewer: Viewer, _ place: Frame.Place?) async -> (main: [Frame.Tab], more: [Frame.Tab]) {
         let say = viewer.say
         func tab(_ place: Frame.Place, _ url: String, _ icon: String, _ label: String) -> Frame.Tab {
             Frame.Tab(url: url, icon: icon, label: label, isCurrent: place == current)
         }
         let current = place
         let everyone = tab(.everyone, "/", "everyone", say("Everyone"))
-        let search = tab(.search, "/search", "search", say("Search"))
-        var compose = tab(.compose, "/compose", "new", say("New post"))
-        compose.isForPhones = true
+        let explore = tab(.explore, "/explore", "search", say("Explore"))
+        let compose = tab(.compose, "/compose", "new", say("New post"))
         guard let user = viewer.user else {
-            return viewer.hasAccounts ? [everyone, search] : [everyone, search, compose]
+            return (viewer.hasAccounts ? [everyone, explore] : [everyone, compose, explore], [])
         }
         var notifications = tab(.notifications, "/notifications", "notifications", say("Notifications"))
         let news = await unreadNotifications(of: user, upTo: 100)
         (notifications.news, notifications.id) = (Self.badge(news, say), "news")
         var messages = tab(.messages, "/messages", "message", say("Messages"))
         (messages.news, messages.id) = (Self.badge(microblog.timelines.unreadConversations(of: user), say), "mail")
-        return [tab(.home, "/home", "home", say("Home")), everyone, search, compose, notifications, messages]
+        let more = [
+            explore, tab(.bookmarks, "/bookmarks", "bookmark", say("Bookmarks")),
+            tab(.likes, "/favourites", "like", say("Likes")), tab(.lists, "/lists", "list", say("Lists")),
+        ]
+        return ([tab(.home, "/home", "home", say("Home")), everyone, compose, notifications, messages], more)
     }
 
     private static func badge(_ news: Int, _ say: Language) -> String? {

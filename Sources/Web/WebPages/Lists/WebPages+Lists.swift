@@ -56,7 +56,8 @@ extension WebPages {
         }
         let typed = outcome.problem.flatMap { _ in form.flatMap { try? UserList(title: "").changed(by: $0) } }
         let view = ListsView(
-            frame: await frame(say("Lists"), at: "/lists", viewer), tabs: Self.tabsOfLists("/lists", say),
+            frame: await frame(say("Lists"), at: "/lists", viewer, place: .lists),
+            tabs: Self.tabsOfLists("/lists", say),
             token: viewer.formToken, problem: outcome.problem, lists: lists,
             fields: ListFields(typed ?? UserList(title: ""), say))
         return page(view, template: "lists", status: outcome.status)
@@ -67,7 +68,7 @@ extension WebPages {
     ) async throws -> Response {
         let list = try microblog.relationships.list(try Self.listID(context), of: user.name)
         let say = viewer.say
-        var view = try await self.list(.list(list.id), list.title, at: Self.path(of: list), nil, context, viewer)
+        var view = try await self.list(.list(list.id), list.title, at: Self.path(of: list), .lists, context, viewer)
         view.emptyText = say("Nothing yet. Posts of the people on this list appear here.")
         view.listURL = "\(Self.path(of: list))/edit"
         return page(view, template: "timeline")

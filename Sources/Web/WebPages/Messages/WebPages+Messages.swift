@@ -131,9 +131,9 @@ extension WebPages {
             people: people.map { .init(name: $0.displayName ?? $0.handle.text, url: PagePath.person($0.name) ?? "/") })
         view.posts = found.posts.map { status in
             let shown = status.withoutNames(of: conversation.people + [user.account])
-            var post = PostView(shown, microblog.clock, back: path, viewer: viewer, in: .thread, as: .thread(depth: 1))
+            var post = PostView(shown, microblog.clock, back: path, viewer: viewer, in: .thread, as: .thread)
             // The page says whom these reply to. Nobody can boost a private post.
-            (post.answers, post.topic) = (nil, nil)
+            (post.parent, post.topic) = (nil, nil)
             post.marks.removeAll { $0.action == "boost" }
             post.notice = noticeOfUnknownPeople(in: status, viewer)
             return post.html
@@ -163,6 +163,10 @@ extension WebPages {
         form.recipients = .init(names: String(names.prefix(1_000)), isFixed: false)
         // From a profile, the recipient is known already.
         (form.isOpen, form.isFocused) = (true, !names.isEmpty)
+        form.notice =
+            viewer.isFederated
+            ? viewer.say("The admins of this site, and of each recipient’s instance, can read messages, too.")
+            : viewer.say("The people who run this site can read messages, too.")
         let heading = viewer.say("New message")
         let frame = await frame(heading, at: "/messages/new", viewer, place: .messages)
         return page(ComposeView(frame: frame, heading: heading, form: form), template: "compose")

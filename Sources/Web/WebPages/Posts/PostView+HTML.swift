@@ -1,3 +1,4 @@
+import Federation
 import RichText
 import HTTPServer
 import MicroblogHTTP
@@ -16,7 +17,7 @@ extension PostView {
         html +=
             "<header><div class=\"by\"><h2 id=\"by-\(id)\">" + Self.anchor(author.url, "user", nameHTML)
             + "</h2>"
-        let kind = user.contains("@") ? "name elsewhere" : "name"
+        let kind = user.contains("@") ? "name remote" : "name"
         if author.name != user { html += " <bdi class=\"\(kind)\">@\(text(user))</bdi>" }
         if let edited { html += " <span class=\"quiet\" title=\"\(edited)\">\(text(say("(edited)")))</span>" }
         html +=
@@ -29,13 +30,17 @@ extension PostView {
             html +=
                 "<details class=\"warned\"><summary><bdi>\(HTMLRenderer.html(of: warning, with: emoji))</bdi></summary>"
         }
+        // A long text that comes with a video or a sound only describes it.
+        let leadsWithPlayer = (isTall || hasTitle) && pictures.contains { $0.kind == .video || $0.kind == .audio }
+        if leadsWithPlayer { html += gallery }
         html += message
         if isTall { html += "<p class=\"quiet\"\(pageLanguage)><a href=\"\(path)\">\(text(say("Read on")))</a></p>" }
         if isShortened {
             html +=
                 "<p class=\"quiet\"\(pageLanguage)>\(text(say("This post is too long to show in full.")))</p>"
         }
-        html += cardHTML + (poll ?? "") + gallery + quote + hashtagsHTML + (warning == nil ? "" : "</details>")
+        html += cardHTML + (poll ?? "") + (leadsWithPlayer ? "" : gallery)
+        html += quote + hashtagsHTML + (warning == nil ? "" : "</details>")
         for case let notice? in [notice, replyNotice] {
             html += "<p class=\"quiet\"\(pageLanguage)>\(text(notice))</p>"
         }
@@ -83,6 +88,7 @@ extension PostView {
     private var context: String {
         func line(_ icon: String, _ html: String) -> String { "<p class=\"context\">\(Self.icon(icon))\(html)</p>\n" }
         var html = ""
+        if let cause { html += line(cause.icon, cause.html) }
         if isPinned { html += line("bookmark", MessageHTML.escape(say("Pinned"))) }
         if let first = boosters.first {
             let name = Self.anchor(first.url, "", Self.name(first.name))
@@ -93,19 +99,19 @@ extension PostView {
                     others == 0 ? say("Boosted by \(Self.hole)") : say("Boosted by \(Self.hole) and \(others) others"),
                     name))
         }
-        if let answers {
-            let name = Self.anchor(answers.url, "", Self.name(answers.name))
-            let language = answeredLanguage.map { " lang=\"\(MessageHTML.escape($0))\"" } ?? ""
-            let said = answeredText.map { ": <q dir=\"auto\"\(language)>\(MessageHTML.escape($0))</q>" } ?? ""
+        if let parent {
+            let name = Self.anchor(parent.url, "", Self.name(parent.name))
+            let language = parentLanguage.map { " lang=\"\(MessageHTML.escape($0))\"" } ?? ""
+            let said = parentExcerpt.map { ": <q dir=\"auto\"\(language)>\(MessageHTML.escape($0))</q>" } ?? ""
             html += line("reply", Self.filled(say("Replying to \(Self.hole)"), name) + said)
         }
-        return html.isEmpty ? "" : "<div class=\"contexts\(isBelowAnswered ? " unseen" : "")\">\(html)</div>\n"
+        return html.isEmpty ? "" : "<div class=\"contexts\(isBelowParent ? " unseen" : "")\">\(html)</div>\n"
     }
 
     /// A placeholder for a link in a translated sentence. The link replaces it after the sentence was escaped.
-    private static let hole = "\u{fffc}"
+    static let hole = "\u{fffc}"
 
-    private static func filled(_ sentence: String, _ html: String) -> String {
+    static func filled(_ sentence: String, _ html: String) -> String {
         MessageHTML.escape(sentence).replacing(hole, with: html)
     }
 
@@ -118,7 +124,8 @@ extension PostView {
             let number = count > 0 ? " <span class=\"count\">\(say.number(count))</span>" : ""
             return "\(Self.icon(icon))<span class=\"label\">\(MessageHTML.escape(text))</span>\(number)\(whose)"
         }
-        var html = "<a href=\"\(path)#compose\">\(label("reply", say("Reply"), replies))</a>\n"
+        var html =
+            "<a href=\"\(replyURL.map(MessageHTML.escape) ?? path)#compose\">\(label("reply", say("Reply"), replies))</a>\n"
         for mark in marks { html += button(mark, label(mark.icon, mark.label, mark.count)) }
         for figure in isMain ? [] : figures {
             html +=

@@ -56,16 +56,15 @@ struct PostView: Sendable {
         /// The post is in a list, which may show only its beginning.
         case list
         /// The page is about a reply to this post, which shows only its beginning, so that the reply is in view.
-        case answered
-        /// The post is on the page of a conversation. `depth` is 1 for direct replies to the post that the page is
-        /// about.
-        case thread(depth: Int)
+        case parent
+        /// The post is on the page of a conversation.
+        case thread
         /// The page is about this post.
         case own
 
         fileprivate var folds: Bool {
             switch self {
-            case .list, .answered: true
+            case .list, .parent: true
             case .thread, .own: false
             }
         }
@@ -85,6 +84,8 @@ struct PostView: Sendable {
     var messageHTML: String
     /// Whether the message has quotations or lists, which no paragraph may contain.
     var hasBlocks: Bool
+    /// Whether the post is a remote article, video or event.
+    var hasTitle: Bool
     /// The hashtags of a remote post that are not in its text.
     var hashtags: [String] = []
     var emoji: [CustomEmoji]
@@ -125,16 +126,20 @@ struct PostView: Sendable {
     var card: PreviewCard?
     /// Whether the preview may come within seconds.
     var awaitsCard: Bool
-    var answers: Link?
+    var parent: Link?
     /// The beginning of the parent post, unless that post is shown above this one.
-    var answeredText: String?
-    var answeredLanguage: String?
+    var parentExcerpt: String?
+    var parentLanguage: String?
     /// Whether the position shows which post this one replies to. Then only screen readers need to be told.
-    var isBelowAnswered = false
+    var isBelowParent = false
     /// The people who boosted the post.
     var boosters: [Link] = []
     /// Whether the post comes first because its author pinned it.
     var isPinned = false
+    /// The line that says why the post is among the reader's notifications.
+    var cause: (icon: String, html: String)?
+    /// The page with the form for a reply, if that is not the post's own page.
+    var replyURL: String?
     var replies: Int
     /// Buttons below the post. There are none if the reader is not signed in.
     var marks: [Mark]
@@ -167,7 +172,7 @@ struct PostView: Sendable {
         let shown = body.text
         self.id = id.description
         (self.place, self.say, self.back) = (place, say, back)
-        path = PagePath.post(id, by: account.name)
+        path = PagePath.post(id, by: account.handle)
         user = String(account.handle.text.prefix(64))
         author = Link(name: account.displayName ?? user, url: PagePath.person(account.name))
         faceHTML = Self.face(of: account, isInline: viewer.user == nil)
@@ -175,7 +180,10 @@ struct PostView: Sendable {
         let isNamed =
             [Post.noTopic, ""].contains(post.topic) || words.lowercased().contains("#\(post.topic.lowercased())")
         topic = isNamed ? nil : Link(name: String(post.topic.prefix(64)), url: PagePath.topic(post.topic))
-        messageHTML = TextHTML(people: post.mentioned).html(of: body, emoji: post.emoji, showsQuote: post.quote != nil)
+        let titled = (post.remote?.page).flatMap(body.linkingTitle)
+        hasTitle = titled != nil
+        messageHTML = TextHTML(people: post.mentioned).html(
+            of: titled ?? body, emoji: post.emoji, showsQuote: post.quote != nil)
         (hasBlocks, emoji, mayReply) = (body.hasBlocks, post.emoji, post.mayReply)
         nameHTML =
             "<bdi>\(HTMLRenderer.html(of: author.name, with: post.remote == nil ? post.emoji : account.remoteEmoji))</bdi>"
@@ -190,7 +198,7 @@ struct PostView: Sendable {
         isTall =
             switch place {
             case .list: lines > 24 || shown.utf8.count > 4_000 || shown.utf8.count > 800 && shown.count > 800
-            case .answered: lines > 3 || shown.count > 300
+            case .parent: lines > 3 || shown.count > 300
             case .thread, .own: false
             }
         let now = clock.now
@@ -220,15 +228,15 @@ struct PostView: Sendable {
         (card, awaitsCard) = (hasCard ? post.card : nil, hasCard && post.awaitsCard)
         // The preview's picture may show the sensitive content, too.
         if post.details.isSensitive || isBlurred { card?.picture = nil }
-        answers = post.parent.map { parent in
+        parent = post.parent.map { parent in
             post.isParentGone
                 ? Link(name: say("a post that is gone"))
                 : Link(
                     name: parent.account.displayName ?? String(parent.account.handle.text.prefix(64)),
-                    url: PagePath.post(parent.post, by: parent.account.name))
+                    url: PagePath.post(parent.post, by: parent.account.handle))
         }
-        if answers == nil, let url = post.remote?.answers, url.hasPrefix("https://") {
-            answers = Link(name: say("a post on another instance"), url: url)
+        if parent == nil, let url = post.remote?.answers, url.hasPrefix("https://") {
+            parent = Link(name: say("a post on another instance"), url: url)
         }
         if case .boost = status.content { boosters = [Self.link(to: status.account)] }
         replies = post.replies
@@ -268,6 +276,12 @@ struct PostView: Sendable {
 
     /// Buttons in the menu.
     var more: [Mark] = []
+
+    mutating func showExcerpt(of parent: PostContent?) {
+        guard let parent else { return }
+        parentExcerpt = parent.excerpt(say)
+        parentLanguage = parent.details.warning.isEmpty ? parent.details.language : nil
+    }
 
     /// - Parameter isInline: whether a drawn avatar is a part of the page. The browsers of readers who are signed in
     ///   know most avatars already.

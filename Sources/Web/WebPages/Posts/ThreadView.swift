@@ -10,15 +10,15 @@ struct ThreadView: FramedView {
     /// Says how many these are; nil if there are none.
     var earlierLabel: String?
     /// The parent post as HTML.
-    var answered: String?
+    var parent: String?
     var post: String
     var form: PostFormView?
     /// The address for signing in to reply, or nil if the viewer is signed in or there are no accounts.
     var signIn: String?
     /// The replies as the items of a list.
-    var answers: String
+    var replies: String
     /// The address of the page with earlier replies.
-    var earlierAnswersURL: String?
+    var earlierRepliesURL: String?
     /// The address of the page with the newest replies, or nil on that page.
     var newestURL: String?
     /// The address that reports newer replies.

@@ -39,7 +39,7 @@ extension WebPages {
         let (reader, say) = (viewer.user?.name, viewer.say)
         let status = try await microblog.timelines.status(try Self.postID(context), for: reader)
         let (id, author, _) = status.original
-        let post = PagePath.post(id, by: author.name)
+        let post = PagePath.post(id, by: author.handle)
         let path = post + kind.rawValue
         if let moved = Self.moved(to: path, context) { return moved }
         var wanted = StatusPage(limit: Self.accountsPerPage)

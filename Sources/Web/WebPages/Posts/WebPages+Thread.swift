@@ -35,13 +35,13 @@ extension WebPages {
 
     /// The path of the post's page. A boost leads to the boosted post.
     static func path(of status: Status) -> String {
-        PagePath.post(status.original.id, by: status.original.account.name)
+        PagePath.post(status.original.id, by: status.original.account.handle)
     }
 
     private func thread(_ context: RequestContext) async throws -> Response {
         let query = try context.query(allowing: "before", "since")
-        func answer(_ name: String) -> TupleID? { query[name].flatMap(UInt64.init).map(TupleID.init) }
-        let (before, since) = (answer("before"), answer("since"))
+        func postID(_ name: String) -> TupleID? { query[name].flatMap(UInt64.init).map(TupleID.init) }
+        let (before, since) = (postID("before"), postID("since"))
         let viewer = try await viewer(context)
         let (reader, say) = (viewer.user?.name, viewer.say)
         var status = try await readable(try Self.postID(context), for: viewer)
@@ -65,10 +65,9 @@ extension WebPages {
             view.notice = noticeOfUnknownPeople(in: status, viewer)
             return view
         }
-        let answers = AnswerTree(thread.below, to: id).html(say) { status, depth in
-            var view = postView(status, .thread(depth: depth))
-            view.isBelowAnswered =
-                depth <= AnswerTree.deepest && (depth > 1 || status.original.post.parent?.post == id)
+        let replies = ReplyTree(thread.below, to: id).html(say) { status, isBelowParent in
+            var view = postView(status, .thread)
+            view.isBelowParent = isBelowParent
             return view.html + (thread.cut.contains(status.id) ? Self.linkToMoreReplies(view, say) : "")
         }
         let (earlier, part) = (thread.above.dropLast(), before.map { "before=\($0)&" } ?? "")
@@ -77,10 +76,10 @@ extension WebPages {
             earlierURL: thread.first.flatMap { _ in earlier.first.map(Self.path) },
             earlier: earlier.map { postView($0, .list).html },
             earlierLabel: earlier.isEmpty ? nil : say("\(earlier.count) earlier posts"),
-            answered: thread.above.last.map { postView($0, .answered).html }, post: postView(status, .own).html,
+            parent: thread.above.last.map { postView($0, .parent).html }, post: postView(status, .own).html,
             form: answerForm(to: status, back: Self.address(context), viewer),
-            signIn: frame.signIn.map { $0 + PercentCoding.encode("#compose") }, answers: answers,
-            earlierAnswersURL: thread.earlier.map { "\(path)?before=\($0)" }, newestURL: before.map { _ in path },
+            signIn: frame.signIn.map { $0 + PercentCoding.encode("#compose") }, replies: replies,
+            earlierRepliesURL: thread.earlier.map { "\(path)?before=\($0)" }, newestURL: before.map { _ in path },
             stream: LiveList.conversation(id).address(from: thread.newest.rawValue),
             renewedURL: "\(path)?\(part)since=\(since ?? thread.newest)")
         return self.page(page, template: "thread")
@@ -92,7 +91,7 @@ extension WebPages {
     }
 
     /// The form for a reply, or nil if the viewer is not signed in or may not reply.
-    private func answerForm(to status: Status, back: String, _ viewer: Viewer) -> PostFormView? {
+    func answerForm(to status: Status, back: String, _ viewer: Viewer) -> PostFormView? {
         guard status.original.post.mayReply else { return nil }
         guard let user = viewer.user else { return nil }
         let (id, author, post) = status.original
@@ -173,7 +172,7 @@ extension WebPages {
             .init(value: "spam", label: say("Spam")), .init(value: "violation", label: say("It breaks the rules")),
             .init(value: "legal", label: say("It is illegal")), .init(value: "other", label: say("Something else")),
         ]
-        let name = String(reported.author.name.text.prefix(64))
+        let name = String(reported.author.handle.text.prefix(64))
         let seesReport = microblog.moderation.handlesReports(about: reported.author.name, reported.author)
         var page = await form(
             say("Report this post"), viewer, action: "/posts/\(reported.id)/report", button: say("Report"),

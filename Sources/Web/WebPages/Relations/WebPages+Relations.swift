@@ -74,7 +74,8 @@ extension WebPages {
             action: context.path, fields: wasFollowed ? [.init(name: "follow", value: "yes")] : [])
         var notice = FlashMessage(say("You blocked \(name)."), undo: undo)
         // The page of a post by this person is not there any more.
-        if let own = PagePath.person(account.name), Self.own(form["back"]).hasPrefix("\(own)/") { notice.address = own }
+        let pages = [account.name, account.handle].compactMap(PagePath.person)
+        if pages.contains(where: { Self.own(form["back"]).hasPrefix("\($0)/") }) { notice.address = pages.first }
         return notice
     }
 

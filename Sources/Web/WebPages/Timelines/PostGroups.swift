@@ -68,24 +68,30 @@ extension WebPages {
         _ statuses: [Status], back: String, _ viewer: Viewer, in filters: PostFilter.Place?
     ) async throws -> [String] {
         let groups = PostGroups(statuses)
-        let missing = Array(Set(groups.missingParents))
-        let parents = missing.isEmpty ? [] : try await microblog.timelines.statuses(missing, for: viewer.user?.name)
-        let quoted = parents.filter { isQuoted($0, to: viewer, in: filters) }
-        let texts = Dictionary(quoted.map { ($0.id, $0.original.post) }) { first, _ in first }
+        let parents = try await excerptedParents(groups.missingParents, viewer, in: filters)
         return groups.groups.enumerated().map { number, group in
             group.enumerated().map { place, entry in
                 var view = PostView(entry.status, microblog.clock, back: back, viewer: viewer, in: filters)
                 view.boosters = entry.boosters.map(PostView.link)
                 view.next = groups.next(after: number, notBy: entry.status.original.account.name)
                 if place > 0 {
-                    view.answers = nil
-                } else if let parent = entry.status.original.post.parent?.post, let post = texts[parent] {
-                    view.answeredText = post.excerpt(viewer.say)
-                    view.answeredLanguage = post.details.warning.isEmpty ? post.details.language : nil
+                    view.parent = nil
+                } else if let parent = entry.status.original.post.parent?.post {
+                    view.showExcerpt(of: parents[parent])
                 }
                 return view.html
             }.joined()
         }
+    }
+
+    /// Those of the parent posts whose beginning is shown above their replies.
+    func excerptedParents(_ ids: [TupleID], _ viewer: Viewer, in filters: PostFilter.Place?) async throws -> [TupleID:
+        PostContent]
+    {
+        guard !ids.isEmpty else { return [:] }
+        let parents = try await microblog.timelines.statuses(Array(Set(ids)), for: viewer.user?.name)
+        let quoted = parents.filter { isQuoted($0, to: viewer, in: filters) }
+        return Dictionary(quoted.map { ($0.id, $0.original.post) }) { first, _ in first }
     }
 
     /// Whether replies quote the beginning of this post. They do not if the reader mutes its author, or has a filter

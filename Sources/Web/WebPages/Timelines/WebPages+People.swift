@@ -126,7 +126,7 @@ extension WebPages {
         guard let account = microblog.accounts.account(named: name), account.name == name else { return nil }
         let counts = microblog.accounts.counts(of: name)
         let say = viewer.say
-        let page = PagePath.person(name) ?? PagePath.id(ofPerson: name)
+        let page = withHandle(.user(name)).path ?? PagePath.id(ofPerson: name)
         let isSuspended = account.standing == .suspended
         let count = microblog.relationships.collections(of: name, for: viewer.user?.name).count
         let collections =
@@ -186,12 +186,16 @@ extension WebPages {
             let path = PagePath.id(ofPerson: name)
             person.links = [
                 .init(name: say("Add to a list or collection"), url: "\(path)/lists"),
-                .init(name: say("Report \("@\(name)")"), url: "\(path)/report"),
+                .init(name: say("Report \("@\(account.handle)")"), url: "\(path)/report"),
             ]
+            if let role = viewer.user?.role, role >= .moderator, account.remote == nil, !account.isStranger {
+                person.links.append(
+                    .init(name: say("Moderate this account"), url: "\(AdminPage.people.rawValue)/\(name)"))
+            }
         }
         (person.moved, person.request) = (successor(of: account, for: viewer), request)
         if person.moved == nil { person.followHint = Self.followHint(for: account, viewer) }
-        person.show(elsewhere: account, to: viewer)
+        person.show(remote: account, to: viewer)
         return person
     }
 

@@ -31,7 +31,7 @@ extension WebPages {
         let query = PostQuery(text, microblog.clock, localName: context.origin.localName)
         let title = query.parts.isEmpty ? say("Search") : say("Search for “\(text.prefix(64))”")
         var view = SearchView(
-            frame: await frame(title, at: query.parts.isEmpty ? "/search" : back, viewer, place: .search), text: text,
+            frame: await frame(title, at: query.parts.isEmpty ? "/search" : back, viewer, place: .explore), text: text,
             additions: Self.additions(viewer))
         guard !query.parts.isEmpty else {
             view.suggestions = suggestions(viewer, back: "/search")

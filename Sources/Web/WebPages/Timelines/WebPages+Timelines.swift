@@ -34,9 +34,9 @@ extension WebPages {
         let status = await cluster.snapshot()
         let viewer = try await viewer(context)
         let (reader, say) = (viewer.user?.name, viewer.say)
-        if let elsewhere = remotePage(of: timeline, viewer) { return elsewhere }
+        if let original = remotePage(of: timeline, viewer) { return original }
         if let search = await refresh(timeline, for: viewer) { return search }
-        if let path = microblog.timelines.timeline(timeline, for: reader).path,
+        if let path = withHandle(microblog.timelines.timeline(timeline, for: reader)).path,
             let moved = Self.moved(to: path + (tab?.rawValue ?? ""), context)
         {
             return moved
@@ -78,7 +78,7 @@ extension WebPages {
         let page = try await TimelinePage(selection, wanted, microblog, reader)
         let back = Self.address(context)
         var words = TimelineWords(
-            timeline, isKnown: !page.statuses.isEmpty || isSomebody(timeline), microblog.site.current, say)
+            withHandle(timeline), isKnown: !page.statuses.isEmpty || isSomebody(timeline), microblog.site.current, say)
         if let tab, case .user(let name) = timeline {
             words.path += tab.rawValue
             words.emptyText = emptyText(of: name, on: tab, for: viewer)
@@ -167,7 +167,8 @@ extension WebPages {
 
     /// Adds the topics and people of the whole site. On phones they stand below the posts, so a person's page leaves them out: they would seem to
     /// belong to that person. So would the people on the page of a topic.
-    private func addActivity(to view: inout TimelineView, _ timeline: Timeline, _ reader: AccountName?) {
+    /// - Parameter timeline: nil for the home page.
+    func addActivity(to view: inout TimelineView, _ timeline: Timeline?, _ reader: AccountName?) {
         if case .user = timeline { return }
         let activity = microblog.timelines.activity(inNewest: GatewayLimits.recentPosts, for: reader)
         func entry(_ entry: Activity.Entry, _ path: String?, _ isCurrent: Bool) -> TimelineView.Entry? {

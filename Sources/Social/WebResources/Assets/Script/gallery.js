@@ -4,12 +4,12 @@ import { all, dir, make, say } from "./texts.js";
 const show = (links, first) => {
   let place = first;
   const picture = make("img", {});
-  const description = make("p", {});
+  const description = make("p", { ariaLive: "polite" });
   const turn = (step) => {
     place = (place + step + links.length) % links.length;
     const { alt } = links[place].querySelector("img");
     Object.assign(picture, { src: links[place].href, alt });
-    description.textContent = alt;
+    description.textContent = links.length > 1 ? `${say("Picture {1} of {2}:", place + 1, links.length)} ${alt}` : alt;
   };
   const button = (sign, label, press) => {
     const one = make("button", { type: "button", ariaLabel: label, title: label }, sign);

@@ -14,10 +14,24 @@ const press = (selector) => {
   const button = current() && current().querySelector(selector);
   if (button) button.click();
 };
+const reveal = () => {
+  const covers = current() ? all(".warned", current()) : [];
+  const isCovered = covers.some((cover) => !cover.open);
+  for (const cover of covers) cover.open = isCovered;
+};
+const startSearch = () => {
+  const field = document.querySelector('[action="/search"] #q');
+  if (field?.offsetWidth) field.focus();
+  else location.assign("/search#q");
+};
 
 const keys = {
   j: [say("Next post"), () => step(1)],
   k: [say("Previous post"), () => step(-1)],
+  o: [say("Open the conversation"), () => press(".when")],
+  Enter: [say("Open the conversation"), () => press(".when")],
+  x: [say("Show or hide the content behind a warning"), reveal],
+  "/": [say("Search"), startSearch],
   n: [say("New post"), () => write(true) || location.assign("/compose")],
   "Ctrl+Enter": [say("Post")],
   r: [say("Reply"), () => press('a[href$="#compose"]')],
@@ -47,6 +61,8 @@ let before = "";
 document.addEventListener("keydown", (event) => {
   if (event.ctrlKey || event.metaKey || event.altKey || memory.get("no keys")) return;
   if (event.target.closest("input, textarea, select, dialog, [contenteditable]")) return;
+  // Links and buttons need this key themselves.
+  if (event.key === "Enter" && !event.target.matches("article.post")) return;
   const [, act] = keys[before + event.key] || [];
   before = event.key === "g" ? "g " : "";
   if (!act) return;

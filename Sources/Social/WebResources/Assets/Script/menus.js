@@ -14,6 +14,15 @@ document.addEventListener("keydown", (event) => {
   if (menu) menu.querySelector("summary").focus();
 });
 
+// A menu opens upwards if it only fits there. If it fits on neither side, the page scrolls.
+document.addEventListener("toggle", ({ target: menu }) => {
+  if (!menu.matches(".menu[open]")) return;
+  const list = menu.querySelector("ul");
+  const { top, bottom } = menu.getBoundingClientRect();
+  menu.classList.toggle("upwards", bottom + list.offsetHeight > innerHeight && top > list.offsetHeight);
+  list.scrollIntoView({ block: "nearest" });
+}, true);
+
 // A language applies as soon as it is chosen. Keyboard users get a button, so that they can step through the list.
 for (const select of all('form[action="/language"] select')) {
   const button = select.form.querySelector("button");

@@ -54,13 +54,13 @@ document.addEventListener("click", async (event) => {
   try {
     const page = await load(link.href);
     // The next page may repeat the parents of replies.
-    const items = all(".timeline > .posts > li", page).filter((item) => all("article", item).some((post) => !document.getElementById(post.id)));
+    const items = all(".timeline > .posts > li", page).filter((item) => !ids(item) || all("article", item).some((post) => !document.getElementById(post.id)));
     list.append(...items);
     const next = page.querySelector(".timeline > .pager [rel=next]");
     if (next) link.replaceWith(next);
     else link.remove();
     tellTimes();
-    goTo(items[0] && items[0].querySelector("article"));
+    goTo(items[0]?.querySelector("article, a"));
   } catch {
     location.assign(link.href);
   }

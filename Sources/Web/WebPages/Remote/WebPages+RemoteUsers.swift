@@ -25,6 +25,14 @@ extension WebPages {
         return String(name.dropFirst())
     }
 
+    /// Names a remote user's timeline by their current handle. The key stays if that handle is the key of another account.
+    func withHandle(_ timeline: Timeline) -> Timeline {
+        guard case .user(let key) = timeline, key.isRemote, let handle = microblog.accounts.account(named: key)?.handle,
+            microblog.accounts.account(named: handle)?.name == key
+        else { return timeline }
+        return .user(handle)
+    }
+
     /// Fetches the latest profile and posts of a remote user before their page is shown.
     /// - Returns: a redirect to the search, which asks the other instance, if this instance does not know the person
     ///   yet.
@@ -120,7 +128,7 @@ extension WebPages {
 
 extension PersonView {
     /// Shows what this server knows of a remote user. It does not know how many posts and followers they have.
-    mutating func show(elsewhere account: Account, to viewer: Viewer) {
+    mutating func show(remote account: Account, to viewer: Viewer) {
         guard let page = account.remotePage else { return }
         header = account.remoteHeader
         // This site has only parts of the lists, and knows their sizes only after a survey.

@@ -1,0 +1,146 @@
+import HTTPServer
+import MicroblogHTTP
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import TupleSpace
+import WebBasics
+
+/// A group of notifications in one sentence, with the beginning of its post.
+struct NotificationSummary: Sendable {
+    struct Person: Sendable {
+        var name: String
+        var url: String
+        var face: String
+    }
+
+    private static let shownFaces = 6
+
+    var icon: String
+    var people: [Person] = []
+    var sentenceHTML: String
+    /// The number of people whose faces are not shown, with a link to the whole list.
+    var others: PostView.Link?
+    /// Whether only some people may read the post.
+    var isPrivate: Bool
+    var postURL: String?
+    var language: String?
+    var excerpt: String?
+    var iso: String
+    var relative: String
+    /// The buttons for somebody who still waits for the reader to accept their follow.
+    var request: FollowRequestView?
+
+    init(_ group: ShownNotificationGroup, _ microblog: Microblog, back: String, _ viewer: Viewer) {
+        let (say, kind, post) = (viewer.say, group.latest.kind, group.status?.original.post)
+        let time = microblog.clock.time(of: TupleID(group.latest.id))
+        (iso, relative) = (Timestamp.iso8601(milliseconds: time), say.time(time, now: microblog.clock.now))
+        (icon, postURL) = (kind.icon, group.url)
+        (isPrivate, language) = (post?.visibility.isClosed ?? false, post?.details.language)
+        excerpt =
+            group.status?.excerpt(in: .notifications, say)
+            ?? group.report.map { "@\($0.name) \($0.comment.prefix(200))" }
+        if let notice = microblog.notifications.federationNotice(group.latest) {
+            sentenceHTML = MessageHTML.escape(say(notice.phrase))
+            return
+        }
+        sentenceHTML = group.sentenceHTML(say)
+        guard group.hasProfiles, let reader = viewer.user?.name else { return }
+        people = group.accounts.prefix(Self.shownFaces).map {
+            let link = PostView.link(to: $0)
+            return Person(name: link.name, url: link.url ?? PagePath.id(ofPerson: $0.name), face: Avatar.url(of: $0))
+        }
+        if group.peopleCount > people.count {
+            let list = postURL.map { $0 + (kind == .boost ? "/reblogs" : "/favourites") }
+            others = .init(
+                name: "+" + say.number(group.peopleCount - people.count),
+                url: list ?? PagePath.person(reader).map { $0 + Follows.followers.rawValue })
+        }
+        if kind == .followRequest, microblog.relationships.relationship(of: reader, to: group.account.name).isAsked {
+            request = FollowRequestView(group.account, back: back, viewer)
+        }
+    }
+}
+
+extension ShownNotificationGroup {
+    /// The newest notification. No group is empty.
+    var latest: BlogIndex.Notification { group.members[0] }
+
+    /// The post, if it is new to the reader and no filter covers it.
+    var wholePost: Status? {
+        [.mention, .quote, .status].contains(latest.kind) && status?.filterTitle(in: .notifications) == nil
+            ? status : nil
+    }
+
+    /// The line above a whole post. A reply needs none, because it names its parent.
+    func cause(_ say: Language) -> (icon: String, html: String)? {
+        if latest.kind == .mention, isReply, !isMessage { return nil }
+        let sentence = "\(PostView.name(PostView.link(to: account).name)) \(MessageHTML.escape(action(say)))"
+        return isMessage ? ("message", PostView.anchor(url, "", sentence)) : (latest.kind.icon, sentence)
+    }
+
+    fileprivate var account: Account { accounts[0] }
+    fileprivate var peopleCount: Int { Set(group.members.map(\.from)).count }
+    /// Deleted users and the moderators of another instance have no profile on this site.
+    fileprivate var hasProfiles: Bool { report?.isByFormerUser != true && report?.server == nil }
+    private var isReply: Bool { status?.original.post.parent != nil }
+    private var isMessage: Bool { latest.kind == .mention && status?.original.post.visibility == .direct }
+
+    fileprivate var url: String? {
+        status.map { isMessage ? "/messages/post/\($0.id)" : WebPages.path(of: $0) }
+            ?? report.map { _ in "/moderation" }
+    }
+
+    fileprivate func sentenceHTML(_ say: Language) -> String {
+        let (link, others, hole) = (PostView.link(to: account), peopleCount - 1, PostView.hole)
+        let name = report?.isByFormerUser == true ? say("Somebody whose account is deleted") : link.name
+        var html = PostView.anchor(hasProfiles ? link.url : nil, "", PostView.name(name))
+        // A remote user may have the same display name as a local user.
+        if account.name.isRemote, account.displayName != nil {
+            html += " <bdi class=\"quiet\">@\(MessageHTML.escape(account.handle.text))</bdi>"
+        }
+        let sentence =
+            switch latest.kind {
+            case .favourite where others > 0: say("\(hole) and \(others) others liked your post:")
+            case .boost where others > 0: say("\(hole) and \(others) others boosted your post:")
+            case .follow where others > 0: say("\(hole) and \(others) others followed you")
+            default: "\(hole) \(action(say))"
+            }
+        return PostView.filled(sentence, html)
+    }
+
+    fileprivate func action(_ say: Language) -> String {
+        switch latest.kind {
+        case .mention where isMessage: say("wrote to you privately:")
+        case .mention: isReply ? say("replied:") : say("mentioned you:")
+        case .favourite: say("liked your post:")
+        case .boost: say("boosted your post:")
+        case .follow: say("followed you")
+        case .followRequest: say("wants to follow you")
+        case .status: say("posted:")
+        case .update: say("edited a post that you boosted:")
+        case .quote: say("quoted your post:")
+        case .quotedUpdate: say("edited a post that you quoted:")
+        case .poll: say("made a poll that has ended:")
+        case .report: say("reported:")
+        // These have a sentence of their own.
+        case .severed, .undelivered: ""
+        }
+    }
+}
+
+extension BlogIndex.Notification.Kind {
+    fileprivate var icon: String {
+        switch self {
+        case .mention: "reply"
+        case .favourite: "like"
+        case .boost: "boost"
+        case .follow, .followRequest: "person"
+        case .status, .update: "notifications"
+        case .quote, .quotedUpdate: "quote"
+        case .poll: "poll"
+        case .report, .severed, .undelivered: "warning"
+        }
+    }
+}

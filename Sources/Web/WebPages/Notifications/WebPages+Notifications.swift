@@ -1,0 +1,152 @@
+import HTTPServer
+import MicroblogHTTP
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import TupleSpace
+import WebBasics
+
+/// The page of notifications, grouped as in the Mastodon API.
+extension WebPages {
+    private enum NotificationTab: String, CaseIterable {
+        case all = "/notifications"
+        case mentions = "/notifications/mentions"
+
+        func label(_ say: Language) -> String { self == .all ? say("All") : say("Mentions") }
+
+        var selection: BlogIndex.NotificationSelection {
+            var selection = BlogIndex.NotificationSelection()
+            if self == .mentions { selection.kinds = [.mention, .quote] }
+            return selection
+        }
+    }
+
+    func addNotifications(to routes: inout Routes) {
+        for tab in NotificationTab.allCases {
+            onPage(&routes, tab.rawValue, needs: .user) { try await notifications(tab, $0, $1, $2) }
+        }
+        routes.on(.post, "/notifications/clear") { context in
+            let (form, viewer, user) = try await submitted(context)
+            if let former = form["former"].flatMap(UInt64.init) {
+                try await microblog.notifications.clearNotifications(of: user, upTo: former)
+                return .redirect("/notifications")
+            }
+            let former = try await microblog.notifications.clearNotifications(of: user)
+            let undo = FlashMessage.Undo(
+                action: "/notifications/clear", fields: [.init(name: "former", value: "\(former)")])
+            let notice = FlashMessage(viewer.say("Your notifications are cleared"), undo: undo)
+            return try await send(notice, with: .redirect("/notifications"), to: user, context)
+        }
+        // Servers of earlier versions lead here.
+        onPage(&routes, "/notifications/cleared", needs: .user) { context, viewer, _ in
+            let former = try context.query(allowing: "former")["former"] ?? ""
+            let say = viewer.say
+            var page = await form(
+                say("Your notifications are cleared"), viewer, action: "/notifications/clear", button: say("Undo"),
+                hidden: [("former", former)])
+            page.frame.path = Self.address(context)
+            page.links = [.init(text: say("Go to the posts"), url: "/")]
+            return show(page)
+        }
+    }
+
+    private func notifications(
+        _ tab: NotificationTab, _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser
+    ) async throws -> Response {
+        let (wanted, say, service) = (try Self.page(context), viewer.say, microblog.notifications)
+        let newest = service.newestNotification(of: user)
+        let found = try await service.notificationGroups(
+            of: user, only: tab.selection, together: BlogIndex.Notification.Kind.grouped, wanted)
+        let lastRead = service.markers(of: user)[.notifications]?.lastRead ?? 0
+        let back = tab.rawValue + (wanted.maxID.map { "?before=\($0)" } ?? "")
+        let replied = try context.query(allowing: "reply")["reply"]
+        let rows = try await rows(found.groups, lastRead: lastRead, replyingTo: replied, back: back, viewer)
+        let isFirstPage = wanted.maxID == nil && wanted.minID == nil
+        // The first page marks all notifications as read, unless some new ones are only on the other tab. This includes those that filters
+        // hide, which would otherwise stay unread for ever.
+        var others = BlogIndex.NotificationSelection()
+        others.kinds.subtract(tab.selection.kinds)
+        if isFirstPage, let newest, newest > lastRead, service.unreadNotifications(of: user, only: others, upTo: 1) == 0
+        {
+            _ = try? await service.setMarker(.notifications, to: newest, as: user)
+        }
+        let requests = microblog.relationships.requestCount(to: user.name)
+        let held = isFirstPage ? try await peopleWithHeldNotifications(for: user, viewer) : []
+        let view = NotificationsView(
+            frame: await frame(
+                tab == .all ? say("Notifications") : say("Mentions"), at: tab.rawValue, viewer, place: .notifications),
+            token: viewer.formToken,
+            tabs: NotificationTab.allCases.map {
+                PageTab(url: $0.rawValue, label: $0.label(say), isCurrent: $0 == tab)
+            },
+            waiting: requests == 0 ? nil : say("\(requests) people want to follow you"),
+            held: held, hasHeld: !held.isEmpty, rows: rows, canClear: tab == .all && !rows.isEmpty,
+            emptyText: tab == .all
+                ? say("Nothing yet. You will see here who replies to you, likes your posts or follows you.")
+                : say("Nobody has mentioned you yet."),
+            olderURL: try await address(of: tab, before: found.oldest, for: user))
+        return page(view, template: "notifications")
+    }
+
+    /// Returns nil if there are no older notifications. The size of a page does not tell, because filters may have hidden some groups.
+    private func address(of tab: NotificationTab, before id: UInt64?, for user: SignedInUser) async throws -> String? {
+        guard let id else { return nil }
+        let older = try await microblog.notifications.notifications(
+            of: user, only: tab.selection, StatusPage(limit: 1, maxID: id))
+        return older.isEmpty ? nil : "\(tab.rawValue)?before=\(id)"
+    }
+
+    /// - Parameter replied: the id of the post that gets a form for a reply.
+    private func rows(
+        _ groups: [ShownNotificationGroup], lastRead: UInt64, replyingTo replied: String?, back: String,
+        _ viewer: Viewer
+    ) async throws -> [NotificationsView.Row] {
+        let parents = try await excerptedParents(
+            groups.compactMap { $0.wholePost?.original.post.parent?.post }, viewer, in: .notifications)
+        // A post may cause several notifications, but its id can be on a page only once.
+        var shown: Set<TupleID> = []
+        return groups.map { group in
+            var row = NotificationsView.Row(isNew: group.latest.id > lastRead)
+            guard let status = group.wholePost, shown.insert(status.id).inserted else {
+                row.summary = NotificationSummary(group, microblog, back: back, viewer)
+                return row
+            }
+            var post = PostView(status, microblog.clock, back: back, viewer: viewer, in: .notifications)
+            post.showExcerpt(of: status.original.post.parent.flatMap { parents[$0.post] })
+            post.cause = group.cause(viewer.say)
+            if post.mayReply { post.replyURL = "\(back)\(back.contains("?") ? "&" : "?")reply=\(post.id)" }
+            if post.id == replied {
+                row.form = answerForm(to: status, back: back, viewer)
+                row.form?.isOpen = true
+            }
+            row.post = post.html
+            return row
+        }
+    }
+}
+
+struct NotificationsView: FramedView {
+    /// A row has either a whole post or a summary.
+    struct Row: Sendable {
+        /// Whether the notification came after the reader's last visit.
+        var isNew: Bool
+        var summary: NotificationSummary?
+        /// The post as HTML.
+        var post: String?
+        var form: PostFormView?
+    }
+
+    var frame: Frame
+    var token: String
+    var tabs: [PageTab]
+    /// Says how many people wait for the reader to accept their follow; nil if nobody does.
+    var waiting: String?
+    /// The people whose notifications the reader must accept first.
+    var held: [FollowsView.Person]
+    var hasHeld: Bool
+    var rows: [Row]
+    var canClear: Bool
+    var emptyText: String
+    var olderURL: String?
+}
