@@ -141,5 +141,5 @@ package struct WebPages: Sendable {
     }
 
     static let contentPolicy =
-        "default-src 'self'; style-src 'sha256-\(Asset.styleDigest)' 'sha256-\(PageStyle.settingsDigest)'; object-src 'none'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'"
+        "default-src 'self'; style-src 'sha256-\(Asset.styleDigest)' 'sha256-\(Asset.composerStyleDigest)' 'sha256-\(PageStyle.settingsDigest)'; object-src 'none'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'"
 }

@@ -101,7 +101,7 @@ extension WebPages {
     }
 
     /// The message on the page of a refused form. Nil for errors about which the user can do nothing there.
-    private static func problem(_ error: any Error, _ say: Language) -> (text: String, status: HTTPResponse.Status)? {
+    static func problem(_ error: any Error, _ say: Language) -> (text: String, status: HTTPResponse.Status)? {
         switch error {
         case let problem as BlogError where problem.kind != .signedOut:
             return (say(problem), APIError(problem).status)

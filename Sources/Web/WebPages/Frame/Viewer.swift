@@ -18,6 +18,8 @@ struct Viewer: Sendable {
     var pictureTypes = ""
     /// The names of their formats.
     var pictureFormats = ""
+    /// The file types that the viewer may attach to a post.
+    var attachmentTypes = ""
     /// The default visibility of the viewer's posts.
     var visibility = Visibility.public
     /// The language of the viewer's posts, if they have said it.
@@ -54,6 +56,7 @@ extension WebPages {
             // If the session ended while the user wrote, the form is shown again, with its picture fields.
             return Viewer(
                 hasAccounts: hasAccounts, pictureTypes: pictureTypes, pictureFormats: pictureFormats,
+                attachmentTypes: microblog.pictures.attachmentTypes,
                 isFederated: isFederated, say: say)
         }
         context.refusal.isAbout(user.name.text)
@@ -61,7 +64,8 @@ extension WebPages {
         return Viewer(
             user: user, hasAccounts: hasAccounts, formToken: try await sessions.formToken(user),
             pictureTypes: pictureTypes, pictureFormats: pictureFormats,
-            visibility: preferences.visibility, writtenLanguage: preferences.language,
+            attachmentTypes: microblog.pictures.attachmentTypes,
+            visibility: preferences.visibility, writtenLanguage: preferences.language ?? Self.browserLanguage(context),
             quotePolicy: preferences.quotePolicy, postLength: microblog.site.current.postLength,
             isFederated: isFederated,
             approvesFollowers: preferences.approvesFollowers, say: say,

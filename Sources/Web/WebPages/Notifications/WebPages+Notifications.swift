@@ -117,7 +117,7 @@ extension WebPages {
             post.cause = group.cause(viewer.say)
             if post.mayReply { post.replyURL = "\(back)\(back.contains("?") ? "&" : "?")reply=\(post.id)" }
             if post.id == replied {
-                row.form = answerForm(to: status, back: back, viewer)
+                row.form = replyForm(to: status, back: back, viewer)
                 row.form?.isOpen = true
             }
             row.post = post.html

@@ -77,7 +77,7 @@ extension WebPages {
             earlier: earlier.map { postView($0, .list).html },
             earlierLabel: earlier.isEmpty ? nil : say("\(earlier.count) earlier posts"),
             parent: thread.above.last.map { postView($0, .parent).html }, post: postView(status, .own).html,
-            form: answerForm(to: status, back: Self.address(context), viewer),
+            form: replyForm(to: status, back: Self.address(context), viewer),
             signIn: frame.signIn.map { $0 + PercentCoding.encode("#compose") }, replies: replies,
             earlierRepliesURL: thread.earlier.map { "\(path)?before=\($0)" }, newestURL: before.map { _ in path },
             stream: LiveList.conversation(id).address(from: thread.newest.rawValue),
@@ -88,35 +88,6 @@ extension WebPages {
     private static func linkToMoreReplies(_ view: PostView, _ say: Language) -> String {
         let (label, name) = (MessageHTML.escape(say("More replies")), MessageHTML.escape(view.author.name))
         return "<p class=\"pager\"><a href=\"\(view.path)\">\(label)<span class=\"unseen\"> – \(name)</span></a></p>"
-    }
-
-    /// The form for a reply, or nil if the viewer is not signed in or may not reply.
-    func answerForm(to status: Status, back: String, _ viewer: Viewer) -> PostFormView? {
-        guard status.original.post.mayReply else { return nil }
-        guard let user = viewer.user else { return nil }
-        let (id, author, post) = status.original
-        let mayPost = microblog.site.rights(of: post.topic, for: user.name)?.mayPost(user) ?? true
-        var form = PostFormView(back: back, viewer: viewer)
-        // Do not repeat the topic of a closed post. It may be a word of that post, and other people may read the reply.
-        (form.answers, form.topic) = (id.description, mayPost && !post.visibility.isClosed ? post.topic : "")
-        form.audiences = Visibility.choices(
-            chosen: .ofAnswer(to: post, by: viewer), isPrivate: post.visibility == .direct, viewer.say)
-        form.question = viewer.say("Reply to \(author.displayName ?? String(author.handle.text.prefix(64)))")
-        form.message = names(in: status, for: viewer)
-        if post.visibility == .direct {
-            form.sendsDirectPosts = false
-            form.notice = Self.noticeOfOtherAdmins(for: [author] + post.mentioned, viewer.say)
-        }
-        return form
-    }
-
-    /// The people whom a reply to a direct post must mention. Otherwise, it reaches only the author, and not the others
-    /// who can read the post.
-    func names(in status: Status, for viewer: Viewer) -> String {
-        let (_, author, post) = status.original
-        guard post.visibility == .direct else { return "" }
-        let others = post.mentioned.filter { $0.name != viewer.user?.name && $0.name != author.name }
-        return others.filter(microblog.accounts.holdsHandle).map { "@\($0.handle) " }.joined()
     }
 
     /// The preview that other sites show for a link to a post. It contains nothing that a content warning hides.
