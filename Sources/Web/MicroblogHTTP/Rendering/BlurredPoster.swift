@@ -1,6 +1,4 @@
 import Foundation
-import Pictures
-import Zlib
 
 /// Draws a poster for a remote video that has none, from its blurhash (https://blurha.sh). Remote video is never decoded.
 package enum BlurredPoster {
@@ -32,9 +30,7 @@ package enum BlurredPoster {
                 rows += [light.x, light.y, light.z].map { UInt8(pow(min(max($0, 0), 1), 1 / 2.2) * 255) }
             }
         }
-        let size = PictureFile.bigEndian(UInt32(width)) + PictureFile.bigEndian(UInt32(height))
-        let chunks: [(String, [UInt8])] = [("IHDR", size + [8, 2, 0, 0, 0]), ("IDAT", deflated(rows)), ("IEND", [])]
-        return [0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a] + chunks.flatMap { PictureFile.pngChunk($0, $1) }
+        return PNGFile.bytes(rows: rows, width: width, height: height, bits: 8)
     }
 
     private static func basis(_ frequency: Int, _ place: Int, of side: Int) -> Double {

@@ -1,6 +1,3 @@
-import Zlib
-import Pictures
-
 /// Writes pictures of 16 colours as PNG files (ISO/IEC 15948). The files are small, because most rows resemble the rows above them.
 enum PalettePNG {
     /// - Parameter pixels: indexes into the palette, row by row. The width must be even.
@@ -16,11 +13,6 @@ enum PalettePNG {
             rows += [2] + zip(packed, above).map { $0 &- $1 }
             above = packed
         }
-        // 4 bits for each pixel, with a palette.
-        let header = PictureFile.bigEndian(UInt32(width)) + PictureFile.bigEndian(UInt32(height)) + [4, 3, 0, 0, 0]
-        let chunks: [(String, [UInt8])] = [
-            ("IHDR", header), ("PLTE", palette.flatMap { $0 }), ("IDAT", deflated(rows)), ("IEND", []),
-        ]
-        return [0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a] + chunks.flatMap { PictureFile.pngChunk($0, $1) }
+        return PNGFile.bytes(rows: rows, width: width, height: height, bits: 4, palette: palette)
     }
 }
