@@ -27,7 +27,8 @@ struct PostCommand: AsyncParsableCommand {
     var split = false
     @Flag(help: "Print JSON.")
     var json = false
-    @Argument(help: "The message, at most \(PostRules.messageLength.upperBound) characters.")
+    @Argument(
+        help: "The message, at most \(PostRules.messageLength.upperBound) characters unless the site allows more.")
     var message: String
 
     func run() async throws {
@@ -35,14 +36,25 @@ struct PostCommand: AsyncParsableCommand {
         let author = try Self.author(settings)
         let text = message == "-" ? try Self.standardInput() : PostRules.plain(message: message)
         let topic = PostRules.plain(topic: topic ?? Post.usualTopic(of: text))
-        let messages = split ? MessageSplitter().split(text) : [text]
-        for message in messages { try PostRules.check(user: author, topic: topic, message: message) }
+        let limit = await limit(for: text)
+        let messages = split ? MessageSplitter(characters: limit).split(text) : [text]
+        for message in messages { try PostRules.check(user: author, topic: topic, message: message, limit: limit) }
         try await ClusterAddress(settings).withClient { client in
-            let blog = PostStore(store: client)
+            let blog = PostStore(store: client, postLength: limit)
             for message in messages {
                 show(try await blog.post(user: author, topic: topic, message: message), author, topic)
             }
         }
+    }
+
+    /// The number of characters that a post may have. Only the site's pages tell, and they are asked only for a long text.
+    private func limit(for text: String) async -> Int {
+        let usual = Site.postLengths.lowerBound
+        guard PostRules.length(of: text) > usual else { return usual }
+        // A cluster need not have pages that this machine can reach.
+        let instance = try? await WebClient.find(connection, nil, token: "").ask("/api/v2/instance")
+        guard case .int(let limit)? = instance?["configuration"]?["statuses"]?["max_characters"] else { return usual }
+        return max(usual, Int(limit))
     }
 
     private func show(_ result: WriteResult, _ author: String, _ topic: String) {

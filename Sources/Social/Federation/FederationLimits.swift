@@ -82,6 +82,10 @@ package enum FederationLimits {
     package static let pollOptions = 20
     package static let pins = 10
     package static let relays = 20
+    /// The remote quotes and replies that one local author has approved.
+    package static let approvals = 10_000
+    /// The accepted activities whose posts could not be fetched yet.
+    package static let deferredActivities = 4_000
     /// How long a suspension or an instance block can be lifted without loss.
     package static let suspensionMilliseconds = 30 * day
     /// How long a remote post is kept that was neither written to nor chosen by a local user.

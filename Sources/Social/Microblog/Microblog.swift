@@ -102,8 +102,7 @@ package final class Microblog: Sendable {
         federationAdmin = FederationAdmin(
             database: database, accounts: accounts, federation: federation, outbox: outbox)
         federationMaintenance = FederationMaintenance(
-            database: database, federation: federation, federationAdmin: federationAdmin,
-            featureLevel: settings.featureLevel)
+            database: database, federation: federation, federationAdmin: federationAdmin)
         previews = PreviewService(database: database, pictures: pictures, turns: importTurns)
         converter = settings.videos.map {
             VideoConverter(pictures: pictures, videos: $0)

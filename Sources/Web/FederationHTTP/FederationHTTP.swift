@@ -23,6 +23,8 @@ package final class FederationHTTP: Sendable {
 
         /// The pauses before an unreachable third instance is asked again for the post that an activity names.
         package var thirdInstance: [Duration] = [.seconds(15), .seconds(60), .seconds(600), .seconds(3_600)]
+        /// The pauses between two checks of the account domain's redirect.
+        package var redirect = (working: Duration.seconds(3_600), broken: Duration.seconds(60))
 
         package init() {}
     }
@@ -38,7 +40,7 @@ package final class FederationHTTP: Sendable {
     let client: FederationClient
     let received: ReceivedActivities
     let checked = CheckedActivities()
-    /// The accepted activities that wait for a third instance.
+    /// The activities whose first request to a third instance is running.
     let deferred = CheckedActivities()
     let refusals: Refusals
     let finder: RemoteResolver

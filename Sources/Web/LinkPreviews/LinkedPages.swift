@@ -1,3 +1,4 @@
+import Federation
 import OutgoingHTTP
 import Zlib
 
@@ -20,6 +21,7 @@ package struct LinkedPages: Sendable {
     /// For a page or a picture, with all redirects.
     private static let timeout = Duration.seconds(12)
 
+    private let address: String?
     private let pages: OutgoingHTTP
     private let pictures: OutgoingHTTP
 
@@ -27,6 +29,7 @@ package struct LinkedPages: Sendable {
     ///   - hosts: sites in private networks, for tests.
     ///   - address: the site's public address, so that other sites know who asks.
     package init(hosts: [OutgoingHost], address: String?) {
+        self.address = address
         let agent = "Starling (link preview\(address.map { "; +\($0)/about" } ?? ""))"
         var limits = OutgoingHTTP.Limits()
         (limits.replyBytes, limits.cutsReplies) = (Self.pageBytes, true)
@@ -49,6 +52,19 @@ package struct LinkedPages: Sendable {
             }
         } catch {
             return error.kind == .refused ? .nothing : .silence(error.description)
+        }
+    }
+
+    /// Whether a page links to a local user's profile with `rel="me"`; nil if that cannot be known now.
+    func page(_ link: String, linksBackTo name: String) async -> Bool? {
+        guard let address, let url = OutgoingURL(written: link) else { return nil }
+        switch await page(url) {
+        case .page(let html, let place, _):
+            // Many sites redirect to any address that a stranger puts into a URL.
+            return place.host == url.host
+                && RemotePerson.page(html, linksBackTo: ["\(address)/@\(name)", "\(address)/users/\(name)"])
+        case .nothing: return false
+        case .silence: return nil
         }
     }
 

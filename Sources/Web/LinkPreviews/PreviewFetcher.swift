@@ -33,10 +33,13 @@ package final class PreviewFetcher: Sendable {
         (self.logger, self.place) = (logger, place)
     }
 
-    /// Runs until the task is cancelled.
+    /// Makes previews, and verifies the links in local profiles, until the task is cancelled.
     package func run() async {
         #if TLS
         await withDiscardingTaskGroup { group in
+            group.addTask { [microblog, pages] in
+                await microblog.accounts.keepVerifyingLinks { await pages.page($0, linksBackTo: $1.text) }
+            }
             func look(at post: TupleID) {
                 // Without accounts, anybody could turn previews on.
                 guard microblog.accounts.isKnownToHaveAccounts,

@@ -157,6 +157,8 @@ package struct MastodonAPI: Sendable {
         upTo limit: Int = GatewayLimits.formBytes, withAnyToken: Bool = false, by threads: Routes.Threads? = nil,
         _ answer: @escaping Answer
     ) {
+        // Mastodon takes both methods for each change.
+        if method == .put { on(&routes, .patch, pattern, upTo: limit, withAnyToken: withAnyToken, by: threads, answer) }
         routes.on(method, pattern, by: threads) { context in
             guard withAnyToken || !context.showsUnknownToken else {
                 throw APIError.unauthorized("invalid-token", "The access token is invalid")

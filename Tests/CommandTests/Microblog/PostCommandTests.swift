@@ -29,6 +29,18 @@ struct PostCommandTests {
         }
     }
 
+    @Test("takes as many characters as the site allows")
+    func length() async throws {
+        try await withCluster(servers: 1) { cluster in
+            #expect(try await cluster.run(["admin", "site", "--post-length", "600"]).code == 0)
+            let text = String(repeating: "a", count: 600)
+            let posted = try await cluster.run(["post", "--user", "ada", text]) { $0.code == 0 }
+            #expect(posted.code == 0, "\(posted)")
+            let refused = try await cluster.run(["post", "--user", "ada", text + "a"])
+            #expect(refused.code == 2 && refused.errors.contains("at most 600 characters"), "\(refused)")
+        }
+    }
+
     @Test("A signed-in user sees what their page shows: content warnings first, and no blocked users")
     func signedIn() async throws {
         try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in

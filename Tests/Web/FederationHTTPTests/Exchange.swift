@@ -2,6 +2,7 @@
 import Federation
 import Gateways
 import TestReceiver
+import Synchronization
 import Testing
 import TupleJSON
 
@@ -14,19 +15,23 @@ struct Exchange {
 
     let peer: TestPeer
     let site: FederatedSite
+    /// Changes the document that the peer serves at a path.
+    let serve: @Sendable (_ path: String, _ document: String?) -> Void
 
     /// Runs a site at which Bea follows Ada.
     /// - Parameter documents: those that the peer serves, by their paths.
     static func use(serving documents: [String: String] = [:], _ body: (Exchange) async throws -> Void) async throws {
+        let served = Mutex(documents)
         let peer = try await TestPeer.start { request, _ in
-            guard let text = documents[request.target] else { return nil }
+            guard let text = served.withLock({ $0[request.target] }) else { return nil }
             let type = text.hasPrefix("<") ? "text/html" : Documents.mediaType
             return Receiver.Reply(200, headers: [("Content-Type", type)], body: Array(text.utf8))
         }
         try await FederatedSite.use(peer, hosts: ["b.example", "c.example"], configured: { $0.limitsRequests = false })
         { site in
             try await peer.follow("ada", site.client)
-            try await body(Exchange(peer: peer, site: site))
+            try await body(
+                Exchange(peer: peer, site: site) { path, document in served.withLock { $0[path] = document } })
         }
     }
 

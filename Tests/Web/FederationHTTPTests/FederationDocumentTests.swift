@@ -141,12 +141,14 @@ struct FederationDocumentTests {
                 "to": ["https://www.w3.org/ns/activitystreams#Public"], "published": "2026-12-20T08:00:00Z",
             ]
             #expect(try await peer.send("Create", reply, to: site.client).status == 202)
-            let list = try #require(try await site.client.document("/posts/\(post)")["replies"]?.string)
+            let list = try #require(try await site.client.document("/posts/\(post)")["replies"]?["id"]?.string)
             let path = String(list.dropFirst("https://blog.example".utf8.count))
             let answers = ["https://blog.example/posts/\(own)", "https://b.example/notes/1"]
             try await eventually("both are there") {
                 try await site.client.document(path)["items"]?.elements.compactMap(\.string) == answers
             }
+            let next = try await site.client.document("/posts/\(post)").path(at: "replies.first.next")
+            #expect(try await site.client.document(next).has(["type": "CollectionPage", "items.1": answers[1]]))
             #expect(try await site.client.get("/posts/7/replies", headers: documentHeaders).status == 404)
         }
     }

@@ -116,6 +116,60 @@ struct InteractionTests {
         }
     }
 
+    @Test("a refused quote says so, whatever the policy becomes, and notifies nobody")
+    func refusedQuote() async throws {
+        try await Exchange.use { both in
+            let own = try await both.site.post("Rain", #","quote_approval_policy":"followers""#)
+            try await both.send(
+                "Create", Exchange.note(1, #""content":"Look","quote":"\#(posts)/\#(own)""#, by: "eve"), by: "eve")
+            _ = try await both.site.ask(
+                "PATCH", "/api/v1/statuses/\(own)/interaction_policy", #"{"quote_approval_policy":"public"}"#)
+            try await both.expect(
+                "statuses/\(try await both.find(1))", ["quote.state": "rejected", "quote.quoted_status": "null"])
+            try await both.expect("statuses/\(own)", ["quotes_count": "0"])
+            try await both.expect("notifications", ["0.type": "follow"])
+        }
+    }
+
+    @Test("a forwarded revocation counts only if the approval is gone at its origin")
+    func forwardedRevocation() async throws {
+        let (cy, id) = (TestPeer.id(of: "cy"), approval)
+        let documents = [
+            "/notes/9": Exchange.note(9, #""content":"Rain""#, by: "cy"),
+            "/approvals/1": Interaction.quote.approval(id, of: "\(notes)/1", about: "\(notes)/9", by: cy).text,
+        ]
+        try await Exchange.use(serving: documents) { both in
+            let quote = try await both.create(1, #""quote":"\#(notes)/9","quoteAuthorization":"\#(id)""#)
+            try await both.expect("statuses/\(quote)", ["quote.state": "accepted"], waits: true)
+            let deletion: JSON = ["type": "Delete", "actor": .string(cy), "object": .string(id)]
+            for state in ["accepted", "revoked"] {
+                _ = try await both.peer.send(deletion, by: TestPeer.id(of: "bea"), to: both.site.client)
+                try await both.expect("statuses/\(quote)", ["quote.state": state])
+                both.serve("/approvals/1", nil)
+            }
+        }
+    }
+
+    @Test("the pins of a followed account are fetched when its profile changes")
+    func pinsAfterUpdate() async throws {
+        try await Exchange.use(serving: ["/pins": #"{"type":"OrderedCollection","orderedItems":["\#(notes)/1"]}"#]) {
+            both in
+            let post = try await both.create(1, #""content":"Hers""#)
+            both.serve("/notes/1", Exchange.note(1, #""content":"Hers""#))
+            let bea = try await both.site.ask("GET", "/api/v1/statuses/\(post)").value(at: "account.id")
+            _ = try await both.site.ask("POST", "/api/v1/accounts/\(bea)/follow")
+            try await both.send("Accept", try await both.arrival("Follow", [:]).value(at: "id"))
+            // A look at the profile fetches the pins, too, but only once in ten minutes.
+            let path = "accounts/\(bea)/statuses?pinned=true"
+            try await both.expect(path, ["0": "null"])
+            try await both.send(
+                "Update",
+                TestPeer.person("bea", at: "b.example", key: "").adding(["featured": "https://b.example/pins"]).text)
+            try await eventually("the pins are fetched") { both.peer.requests.contains { $0.target == "/pins" } }
+            try await both.expect(path, ["0.id": post], waits: true)
+        }
+    }
+
     @Test("local and remote authors choose who may reply")
     func replies() async throws {
         let documents = [

@@ -70,6 +70,61 @@ struct NothingLostTests {
         }
     }
 
+    @Test("another server retries a forwarded and a relayed post after the first one has stopped")
+    func retriesAfterRestart() async throws {
+        let (cy, store) = (TestPeer.id(of: "cy", at: "c.example"), InMemoryTupleStore())
+        let (hosts, inbox) = (["b.example", "c.example"], Microblog(store: store).inbox)
+        let isDown = Mutex(true)
+        let peer = try await TestPeer.start { request, _ in
+            guard request.target.hasPrefix("/p/") else { return nil }
+            return isDown.withLock { $0 }
+                ? .init(502) : TestPeer.json(Self.note("https://c.example\(request.target)", by: cy))
+        }
+        try await FederatedSite.use(peer, hosts: hosts, store: store) { site in
+            let both = Exchange(peer: peer, site: site) { _, _ in }
+            try await peer.follow("ada", site.client)
+            let activity: JSON = [
+                "type": "Create", "actor": .string(cy), "object": Self.note("https://c.example/p/1", by: cy),
+            ]
+            #expect(try await peer.send(activity, by: TestPeer.id(of: "bea"), to: site.client).status == 202)
+            try await both.submit("/admin/relays", [("address", "https://b.example/inbox")])
+            try await both.send("Accept", try await both.arrival("Follow", [:]).value(at: "id"), by: "relay")
+            try await both.send("Announce", "https://c.example/p/2", by: "relay")
+            try await eventually("both wait") { try await inbox.deferredActivities().count == 2 }
+        }
+        isDown.withLock { $0 = false }
+        try await withServer(
+            store: store,
+            configured: {
+                FederatedSite.configure(&$0, peer, hosts)
+                $0.federationTimes.thirdInstance = [.zero, .seconds(5), .seconds(5)]
+            }
+        ) { _ in
+            try await eventually("both are done") { try await inbox.deferredActivities().isEmpty }
+            let posts = Template([.literal(.string("cy@c.example")), .any, .any, .any, .any])
+            #expect(
+                try await store.acting(as: .user(BlogSpaces.server)).count(posts, in: BlogSpaces.limited).count == 2)
+        }
+    }
+
+    @Test("a person is found by host-meta if WebFinger has another address")
+    func hostMeta() async throws {
+        let peer = try await TestPeer.start { request, _ in
+            if request.target.hasPrefix("/.well-known/webfinger") { return .init(404) }
+            if request.target == "/.well-known/host-meta" {
+                return .init(
+                    200, body: Array(#"<XRD><Link rel="lrdd" template="https://b.example/who?is={uri}"/></XRD>"#.utf8))
+            }
+            let found =
+                #"{"subject":"acct:bea@b.example","links":[{"rel":"self","type":"application/activity+json","href":"https://b.example/users/bea"}]}"#
+            return request.target == "/who?is=acct:bea@b.example" ? .init(200, body: Array(found.utf8)) : nil
+        }
+        try await FederatedSite.use(peer) { site in
+            let found = try await site.ask("GET", "/api/v2/search?resolve=true&q=@bea@b.example")
+            #expect(found.value(at: "accounts.0.acct") == "bea@b.example")
+        }
+    }
+
     @Test(
         "a forwarded deletion counts after 404, but not after 403, and ends the picture's address",
         arguments: [404, 403])
@@ -113,13 +168,28 @@ struct NothingLostTests {
 
     @Test("handles can have another domain than the site, which then never changes")
     func accountDomain() async throws {
-        let (peer, store) = (try await TestPeer.start(), InMemoryTupleStore())
-        try await withServer(store: store, configured: { FederatedSite.configure(&$0, peer, ["b.example"]) }) {
-            client in
+        let store = InMemoryTupleStore()
+        let keepsQuery = Mutex(false)
+        let peer = try await TestPeer.start { request, _ in
+            let target = keepsQuery.withLock { $0 } ? request.target : "/.well-known/webfinger"
+            return .init(301, headers: [("Location", "https://blog.example\(target)")])
+        }
+        try await withServer(
+            store: store,
+            configured: {
+                FederatedSite.configure(&$0, peer, ["club.example"])
+                $0.federationTimes.redirect.broken = .milliseconds(100)
+            }
+        ) { client in
             try await TestBrowser(client, "ada").setUp()
             let admin = Microblog(store: store).federationAdmin
             try await eventually("the server's address is known") { try await admin.overview().problems.isEmpty }
             try await admin.turnOn(byOperator: "olga", accountDomain: "Club.example")
+            try await eventually("the admin is told of the wrong redirect") {
+                try await admin.overview().problems == [.noRedirect(from: "club.example", to: "https://blog.example")]
+            }
+            keepsQuery.withLock { $0 = true }
+            try await eventually("the redirect works") { try await admin.overview().problems.isEmpty }
             for domain in ["club.example", "blog.example"] {
                 try await eventually("WebFinger names the domain") {
                     try await client.get("/.well-known/webfinger?resource=acct:ada@\(domain)").body.contains(

@@ -77,6 +77,55 @@ struct WholePostTests {
         }
     }
 
+    @Test("a local profile's links are verified each time that it is saved")
+    func localLinks() async throws {
+        let documents = [
+            "/mine": "<a rel=me href='https://blog.example/@ada'>",
+            "/other": "<a rel=me href='https://blog.example/@adam'>",
+        ]
+        try await Exchange.use(serving: documents) { both in
+            let fields =
+                #"{"fields_attributes":[{"name":"A","value":"https://c.example/mine"},{"name":"B","value":"https://c.example/other"}]}"#
+            for verified in [[true, false], [false, false]] {
+                let id = try await both.site.ask("PATCH", "/api/v1/accounts/update_credentials", fields).value(at: "id")
+                try await eventually("the links are checked") {
+                    let account = try await both.site.ask("GET", "/api/v1/accounts/\(id)")
+                    return [0, 1].map { account.value(at: "fields.\($0).verified_at") != "null" } == verified
+                }
+                both.serve("/mine", "<p>Sold")
+            }
+        }
+    }
+
+    @Test("a warning in angle brackets is no tag for other instances, and comes back unchanged")
+    func warning() async throws {
+        try await Exchange.use { both in
+            _ = try await both.site.post("Rain", #","spoiler_text":"<rant> <3""#)
+            let summary = try await both.arrival("Create", [:]).value(at: "object.summary")
+            #expect(summary == "<\u{2060}rant> <3")
+            let id = try await both.create(1, #""content":"Rain","summary":"\#(summary)""#)
+            try await both.expect("statuses/\(id)", ["spoiler_text": "<rant> <3"])
+        }
+    }
+
+    @Test("apps search for instances, and get the same id for their registration and their own token")
+    func smallRoutes() async throws {
+        try await Exchange.use { both in
+            try await both.expect("peers/search?q=B.", ["0": "b.example"])
+            try await both.expect("peers/search?q=x", ["0": "null"])
+            try await both.expect("annual_reports", ["annual_reports": "[]"])
+            try await both.expect("accounts/1/identity_proofs", ["0": "null"])
+            let app = try await both.site.ask(
+                "POST", "/api/v1/apps", #"{"client_name":"Fern","redirect_uris":"fern://back"}"#)
+            let fields =
+                #"{"grant_type":"client_credentials","client_id":"\#(app.value(at: "client_id"))","client_secret":"\#(app.value(at: "client_secret"))"}"#
+            let token = try await both.site.ask("POST", "/oauth/token", fields).value(at: "access_token")
+            let shown = try await both.site.client.get(
+                "/api/v1/apps/verify_credentials", headers: ["Authorization": "Bearer \(token)"])
+            #expect(shown.body.contains(#""id":"\#(app.value(at: "id"))""#))
+        }
+    }
+
     @Test("hashtags and the federated timeline have remote posts, but not for visitors")
     func timelines() async throws {
         try await Exchange.use { both in

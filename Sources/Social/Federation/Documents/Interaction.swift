@@ -38,24 +38,28 @@ package enum Interaction: String, Sendable, CaseIterable {
     }
 }
 
+/// The people who may quote or reply to a post, besides its author.
+package enum QuotePolicy: String, Sendable, CaseIterable {
+    case everybody = "public"
+    case followers, nobody
+
+    package var rule: InteractionRule { InteractionRule(automatic: self) }
+}
+
 /// The people who may quote or reply to a post: at once, or if its author approves.
 package struct InteractionRule: Hashable, Sendable {
-    /// The raw values are those of `QuotePolicy` in `Microblog`.
-    package enum Group: String, Sendable {
-        case everybody = "public"
-        case followers, nobody
+    package var automatic: QuotePolicy
+    package var manual: QuotePolicy
+
+    package init(automatic: QuotePolicy, manual: QuotePolicy = .nobody) {
+        (self.automatic, self.manual) = (automatic, manual)
     }
-
-    package var automatic: Group
-    package var manual: Group
-
-    package init(automatic: Group, manual: Group = .nobody) { (self.automatic, self.manual) = (automatic, manual) }
 
     /// - Parameter named: the ids of the people whom the post addresses. They may always reply.
     init?(_ rule: JSON?, of author: String, besides named: [String] = []) {
         guard let rule, case .object = rule else { return nil }
         // The second names are those of GoToSocial before 0.20.
-        func group(_ names: String...) -> Group {
+        func group(_ names: String...) -> QuotePolicy {
             let ids = names.flatMap { rule[$0]?.ids ?? [] }
             if ids.contains(where: Documents.everybody.contains) { return .everybody }
             return ids.contains { Note.isFollowers($0, of: author) } ? .followers : .nobody
@@ -84,7 +88,7 @@ package struct InteractionRule: Hashable, Sendable {
     package var text: String { manual == .nobody ? automatic.rawValue : "\(automatic.rawValue) \(manual.rawValue)" }
 
     package init?(text: String) {
-        let groups = text.prefix(32).split(separator: " ").compactMap { Group(rawValue: String($0)) }
+        let groups = text.prefix(32).split(separator: " ").compactMap { QuotePolicy(rawValue: String($0)) }
         guard let first = groups.first else { return nil }
         self.init(automatic: first, manual: groups.dropFirst().first ?? .nobody)
     }

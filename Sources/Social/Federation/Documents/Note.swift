@@ -22,6 +22,8 @@ package struct Note: Sendable {
     /// The ids of the people to whom the note is addressed or whom it mentions.
     package var people: [String]
     package var tags: NoteTags
+    /// Whether the document has more tags of a kind than `tags` can hold.
+    package var hasMoreTags: Bool
     package var content: NoteContent
     /// The content warning as plain text, or empty if there is none.
     package var warning: String
@@ -61,11 +63,11 @@ package struct Note: Sendable {
             ?? sender ?? id
         guard author.utf8.count <= 1_024 else { return nil }
         audience = Self.audience(addressed, by: author)
-        tags = NoteTags(object)
+        (tags, hasMoreTags) = (NoteTags(object), NoteTags.exceedLimit(in: object))
         people = ["to", "cc"].flatMap { addressed[$0]?.ids ?? [] } + tags.mentions.map(\.id)
         isSensitive = object["sensitive"]?.isTrue ?? false
         content = NoteContent(object, page: url ?? id)
-        let summary = object.words("summary")
+        let summary = object.words("summary").replacing(Self.plainBracket, with: "<")
         // Mastodon sends plain text, and some others send a paragraph.
         let isHTML = content.page != nil || summary.hasPrefix("<p>") && summary.contains("</p>")
         warning =
@@ -76,12 +78,16 @@ package struct Note: Sendable {
         inReplyTo = object["inReplyTo"]?.values.first?.id
         vote = inReplyTo != nil && content.source.isEmpty && attachments.isEmpty ? object["name"]?.string : nil
         quote =
-            ["quote", "quoteUri", "quoteUrl", "_misskey_quote"].compactMap { object[$0]?.address }.first ?? tags.quote
+            ["quote", "quoteUri", "quoteUrl", "_misskey_quote"].compactMap { object[$0]?.address }.first
+            ?? NoteTags.linkedPost(in: object)
         quoteApproval = object["quoteAuthorization"]?.address
         replyRule = InteractionRule(object["interactionPolicy"]?["canReply"], of: author, besides: people)
         quoteRule = InteractionRule(object["interactionPolicy"]?["canQuote"], of: author)
         (likes, boosts) = (object["likes"]?.total, object["shares"]?.total)
     }
+
+    /// The form of `<` in our warnings where it could begin a tag.
+    static let plainBracket = "<\u{2060}"
 
     /// Whether the note has nothing to show.
     var isEmpty: Bool { attachments.isEmpty && poll == nil && quote == nil && content.text().isEmpty }

@@ -7,8 +7,6 @@ package struct NoteTags: Hashable, Sendable {
     /// Without `#`.
     package var hashtags: [String] = []
     package var emoji: [CustomEmoji] = []
-    /// The id of a post that is linked as in FEP-e232.
-    var quote: String?
 
     package init() {}
 
@@ -29,10 +27,21 @@ package struct NoteTags: Hashable, Sendable {
                     let url = RemotePerson.link(tag["icon"], type: "image/"), url.utf8.count <= 300
                 else { continue }
                 emoji.append(CustomEmoji(code, url: url))
-            case "Link" where Self.leadsToPost(tag): quote = quote ?? tag["href"]?.address
             default: continue
             }
         }
+    }
+
+    static func exceedLimit(in object: JSON) -> Bool {
+        let tags = object["tag"]?.values ?? []
+        return ["Mention", "Hashtag", "Emoji"].contains { kind in
+            tags.count { $0.types.first == kind } > FederationLimits.tags
+        }
+    }
+
+    /// The id of a post that is linked as in FEP-e232.
+    static func linkedPost(in object: JSON) -> String? {
+        object["tag"]?.values.first { $0.types.first == "Link" && leadsToPost($0) }?["href"]?.address
     }
 
     static func leadsToPost(_ link: JSON) -> Bool {

@@ -12,10 +12,27 @@ package enum OutgoingCollection {
             ]))
     }
 
+    /// The replies within a note. GoToSocial needs an embedded page, and Mastodon would otherwise fetch one for each post.
+    static func replies(to post: UInt64, at site: SiteAddress) -> JSON {
+        let id = site.replies(to: post)
+        let first: JSON = [
+            "type": "CollectionPage", "partOf": .string(id), "items": [], "next": .string("\(id)?page=1"),
+        ]
+        return ["id": .string(id), "type": "Collection", "first": first]
+    }
+
     /// The public replies to a post, the oldest first: all of them, or only the first ones.
     /// - Parameter answers: the ids of the local and remote replies.
-    package static func replies(to post: UInt64, _ answers: [String], at site: SiteAddress) -> JSON {
-        JSON.object([Documents.context]).adding([
+    package static func replies(to post: UInt64, _ answers: [String], asPage isPage: Bool = false, at site: SiteAddress)
+        -> JSON
+    {
+        let id = site.replies(to: post)
+        return JSON.object([Documents.context]).adding(
+            .members([
+                "id": .string(isPage ? "\(id)?page=1" : id), "type": .string(isPage ? "CollectionPage" : "Collection"),
+                "partOf": isPage ? .string(id) : .none, "items": .list(answers),
+            ])
+        ).adding([
             "id": .string(site.replies(to: post)), "type": "Collection", "items": .list(answers),
         ])
     }

@@ -90,15 +90,20 @@ package struct OutgoingNote: Sendable {
         .adding(addresses(at: site, also: people))
         .adding(
             .members([
-                "inReplyTo": inReplyTo.map { .string($0) }, "summary": .written(warning),
+                "inReplyTo": inReplyTo.map { .string($0) }, "summary": .written(summary),
                 "sensitive": .bool(isSensitive || !warning.isEmpty), "content": .string(content),
                 "contentMap": language.map { .object([JSON.Member($0, .string(content))]) },
                 "tag": .array(tags + emoji.map(\.json)),
-                "attachment": .array(pictures.map(\.json)), "replies": .string(site.replies(to: id)),
+                "attachment": .array(pictures.map(\.json)), "replies": OutgoingCollection.replies(to: id, at: site),
                 "likes": counts.map { ["type": "Collection", "totalItems": .count($0.likes)] },
                 "shares": counts.map { ["type": "Collection", "totalItems": .count($0.boosts)] },
             ])
         ).adding(poll?.json ?? [:]).adding(interactions(at: site))
+    }
+
+    /// Mastodon reads a warning as plain text, and GoToSocial as HTML. An invisible word joiner keeps `<rant>` from being a tag.
+    private var summary: String {
+        warning.contains("<") ? warning.replacing(#/<(?=[A-Za-z/!?])/#, with: Note.plainBracket) : warning
     }
 
     private func interactions(at site: SiteAddress) -> JSON {

@@ -26,7 +26,7 @@ package struct InboxRequest: Sendable {
         /// The profile of a person who has proved to be the signer. If it cannot be fetched, the old one is still good.
         case profile(ActorResolver, of: RemotePerson, VerifiedActivity.Kind)
         /// A note about which the activity proves nothing.
-        case object(String, signer: RemotePerson)
+        case object(String)
         /// The author of such a note.
         case author(ActorResolver, Note)
         /// The new account of a person.
@@ -47,6 +47,8 @@ package struct InboxRequest: Sendable {
     private var signer: RemotePerson?
     private var stage = Stage.done
     private var fetches = 0
+    /// The digest of an activity that is tried again without its request.
+    private var storedDigest: [UInt8]?
     /// The signer, if fetched anew because the stored key did not fit. Pass this to `remember` whatever the response
     /// is: otherwise, each forged request would cause a fetch.
     package private(set) var refreshed: RemotePerson?
@@ -60,6 +62,34 @@ package struct InboxRequest: Sendable {
     ///   - now: milliseconds since 1970.
     package init(_ request: SignedRequest, at site: SiteAddress, date: UInt64?, now: UInt64) {
         (self.request, self.site, self.date, self.now) = (request, site, date, now)
+    }
+
+    // MARK: - Retries
+
+    /// The record from which any server can try again; nil unless the pending fetch is for a post or its author.
+    package var deferred: DeferredActivity? {
+        let object: String? =
+            switch stage {
+            case .object(let id): id
+            case .author(_, let note): note.id
+            case .signer, .profile, .successor, .done: nil
+            }
+        guard let object, let activity, let signer else { return nil }
+        var deferred = DeferredActivity(digest: digest, signer: signer.id, object: object, tried: now)
+        (deferred.type, deferred.id, deferred.actor) = (activity.type, activity.id, activity.actor)
+        deferred.isClosed = activity.isClosed
+        return deferred
+    }
+
+    /// Takes the place of `init` and `begin` for an activity whose signature was verified before.
+    package static func retry(_ deferred: DeferredActivity, at site: SiteAddress, now: UInt64, _ known: some KnownState)
+        -> (request: InboxRequest, step: Step)
+    {
+        var inbox = InboxRequest(SignedRequest("POST", "", headers: []), at: site, date: nil, now: now)
+        (inbox.activity, inbox.storedDigest) = (IncomingActivity(deferred), deferred.digest)
+        (inbox.signer, inbox.stage) = (known.person(id: deferred.signer), .object(deferred.object))
+        let step = inbox.fetch(Fetch(.document, deferred.object), known)
+        return (inbox, step)
     }
 
     // MARK: - Before any fetch
@@ -172,7 +202,7 @@ package struct InboxRequest: Sendable {
         switch stage {
         case .signer(let search): return resume(signer: search, result, known)
         case .profile(let search, let person, let kind): return resume(profile: search, of: person, kind, result, known)
-        case .object(let id, let signer): return resume(object: id, from: signer, result, known)
+        case .object(let id): return resume(object: id, result, known)
         case .author(let search, let note): return resume(author: search, of: note, result, known)
         case .successor(let search, let person): return resume(successor: search, of: person, result, known)
         case .done: return .answer(503)
@@ -222,7 +252,7 @@ package struct InboxRequest: Sendable {
         switch interpreter.effect(of: activity, by: person, isForwarded: isForwarded) {
         case .nothing: return finish(.answer(202))
         case .object(let id):
-            stage = .object(id, signer: signer)
+            stage = .object(id)
             return fetch(Fetch(.document, id), known)
         case .successor(let id):
             // Even if the new account is known, it may have named the old one only now.
@@ -238,11 +268,13 @@ package struct InboxRequest: Sendable {
         }
     }
 
-    private mutating func apply(_ kind: VerifiedActivity.Kind, by person: RemotePerson) -> Step {
-        let id = activity?.id ?? ""
+    private var digest: [UInt8] {
         // Without an id, two activities can have the same body. Their signatures differ, because they cover the time.
-        let digest = SHA256.hash(id.isEmpty ? request.body + (signature?.signature ?? []) : request.body)
-        var verified = VerifiedActivity(kind, by: person, id: id, digest: digest)
+        storedDigest ?? SHA256.hash(activity?.id == "" ? request.body + (signature?.signature ?? []) : request.body)
+    }
+
+    private mutating func apply(_ kind: VerifiedActivity.Kind, by person: RemotePerson) -> Step {
+        var verified = VerifiedActivity(kind, by: person, id: activity?.id ?? "", digest: digest)
         verified.isClosed = activity?.isClosed ?? false
         return finish(.apply(verified))
     }
@@ -282,9 +314,7 @@ package struct InboxRequest: Sendable {
 
     // MARK: - Notes fetched from their origin
 
-    private mutating func resume(
-        object id: String, from signer: RemotePerson, _ result: FetchResult, _ known: some KnownState
-    ) -> Step {
+    private mutating func resume(object id: String, _ result: FetchResult, _ known: some KnownState) -> Step {
         guard let activity else { return finish(.answer(202)) }
         switch result {
         case .silence: return finish(.answer(503))
@@ -302,7 +332,7 @@ package struct InboxRequest: Sendable {
                 let note = Note(in: .object([JSON.Member("object", document)])),
                 RemoteURL.areOfOneHost(note.author, id), activity.type != "Announce" || note.isForAll
             else { return finish(.answer(202)) }
-            guard let author = note.author == signer.id ? signer : known.person(id: note.author) else {
+            guard let author = note.author == signer?.id ? signer : known.person(id: note.author) else {
                 return search(ActorResolver(id: note.author, now: now), known) { .author($0, note) }
             }
             return apply(note, by: author, known)
@@ -333,11 +363,13 @@ package struct InboxRequest: Sendable {
 
     private mutating func apply(_ note: Note, by author: RemotePerson, _ known: some KnownState) -> Step {
         guard !known.refuses(author), let activity else { return finish(.answer(202)) }
-        if activity.type == "Announce", let signer {
+        if activity.type == "Announce" {
             // This may be a retry, long after the signer was read.
-            guard let stored = known.person(id: signer.id), !known.refuses(stored) else { return finish(.answer(202)) }
-            let signer = stored.fetched > signer.fetched ? stored : signer
-            return note.isEmpty ? finish(.answer(202)) : apply(.boostNote(FetchedNote(note, by: author)), by: signer)
+            guard let signer, let stored = known.person(id: signer.id), !known.refuses(stored) else {
+                return finish(.answer(202))
+            }
+            let booster = stored.fetched > signer.fetched ? stored : signer
+            return note.isEmpty ? finish(.answer(202)) : apply(.boostNote(FetchedNote(note, by: author)), by: booster)
         }
         let interpreter = Interpreter(site: site, known: known, isCurrent: isCurrent, now: now)
         guard let kind = interpreter.kind(of: note, in: activity, by: author) else { return finish(.answer(202)) }

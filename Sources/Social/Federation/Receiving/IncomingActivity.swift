@@ -35,6 +35,13 @@ struct IncomingActivity: Sendable {
         self.document = document
     }
 
+    /// The part of an activity that is still needed once its post is fetched.
+    init(_ deferred: DeferredActivity) {
+        (type, id, actor) = (deferred.type, deferred.id, deferred.actor)
+        (object, objectID) = (.string(deferred.object), deferred.object)
+        document = deferred.isClosed ? ["to": .string(deferred.actor)] : [:]
+    }
+
     /// The note in the activity; nil if there is only its id.
     var note: Note? { object.string == nil ? Note(in: document) : nil }
 

@@ -108,6 +108,8 @@ package struct Profile: Equatable, Sendable {
     package var header: TupleID?
     package var fields: [Field] = []
     package var isBot = false
+    /// The links in `fields` whose pages link back, each with the time at which a server first saw that, in milliseconds since 1970.
+    package internal(set) var verified: [String: UInt64] = [:]
 
     package init() {}
 
@@ -117,6 +119,7 @@ package struct Profile: Equatable, Sendable {
         avatar = entries["avatar"]?.id.map(TupleID.init)
         header = entries["header"]?.id.map(TupleID.init)
         isBot = entries["bot"] == .bool(true)
+        for entry in entries["verified"]?.entries ?? [] { verified[entry.key] = entry.value.id }
         if case .list(let list)? = entries["fields"] {
             fields = list.compactMap { item in
                 guard case .list(let pair) = item, pair.count == 2, let name = pair[0].text, let value = pair[1].text
@@ -127,10 +130,13 @@ package struct Profile: Equatable, Sendable {
     }
 
     var value: Value {
-        .map([
+        let links = verified.map { Value.MapEntry(key: $0.key, value: .id($0.value)) }.sorted {
+            $0.key.utf8.lexicographicallyPrecedes($1.key.utf8)
+        }
+        return .map([
             "name": displayName.isEmpty ? nil : .string(displayName), "note": note.isEmpty ? nil : .string(note),
             "avatar": avatar.map { .id($0.rawValue) }, "header": header.map { .id($0.rawValue) },
-            "bot": isBot ? .bool(true) : nil,
+            "bot": isBot ? .bool(true) : nil, "verified": links.isEmpty ? nil : .map(links),
             "fields": fields.isEmpty ? nil : .list(fields.map { .list([.string($0.name), .string($0.value)]) }),
         ])
     }
@@ -156,6 +162,7 @@ package struct Profile: Equatable, Sendable {
         take(\.header)
         take(\.fields)
         take(\.isBot)
+        verified = verified.filter { verifiableLinks.contains($0.key) }
     }
 
     func problem() -> Phrase? {

@@ -18,6 +18,7 @@ extension AccountService {
                 return nil
             }
         }
+        verifyLinks(of: account)
         let new = account.profile
         try await pictures.show(
             [new.avatar, new.header].compactMap { $0 }, insteadOf: [old.avatar, old.header].compactMap { $0 },

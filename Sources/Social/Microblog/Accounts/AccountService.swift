@@ -6,6 +6,7 @@ package struct AccountService: BlogService {
     let pictures: PictureService
     let sessions: SessionService
     let timelines: TimelineService
+    let savedProfiles = SavedProfiles()
     let accountsExist = Latch()
     /// Whether `hasAccounts` has already found accounts at this server. Reading this costs no request.
     package var isKnownToHaveAccounts: Bool { accountsExist.value }

@@ -22,7 +22,7 @@ package struct PersonalRecord: Hashable, Sendable {
         case successor
         /// `(post, true)`: the owner is remote, and boosted the post for their followers only.
         case closedBoost = "closed-boost"
-        /// `(post, ["Quote" or "Reply", owner's post], id)`: the owner is remote, and has approved of this post. The id is empty if the owner refused.
+        /// `(post, ["Quote" or "Reply", owner's post], id)`: see `Approval`.
         case approval
         // Records that only their owner sees, in `BlogSpaces.own`.
         /// `(post)`: no notifications from the thread that began with this post.
@@ -55,6 +55,8 @@ package struct PersonalRecord: Hashable, Sendable {
         case heldFollower = "held-follower"
         /// `(instance or handle, rule, [followers, followed])` and `(instance or handle, post)`: see `FederationNotice`.
         case severed, undelivered
+        /// `("chosen", month)`: see `FederationNotice`.
+        case overQuota = "over-quota"
         /// `(id)`: the owner no longer approves followers. The servers still have to accept the remote followers whose
         /// follows have a higher id.
         case acceptingFollowers = "accepting-followers"

@@ -35,7 +35,7 @@ extension Account {
     package var formattedFields: [(name: String, value: FormattedText, verified: UInt64?)] {
         shownProfile.fields.enumerated().map { place, field in
             guard let remote, remote.noteSpans != nil else {
-                return (field.name, FormattedText(plain: field.value), nil)
+                return (field.name, FormattedText(plain: field.value), profile.verified[field.value])
             }
             let row = remote.properties[place]
             let isVerified = row.verifiableLink != nil && remote.survey?.verified.contains(row.value) == true

@@ -1,7 +1,7 @@
 import Federation
 import TupleSpace
 
-/// A remote author's response to a quote of or a reply to one of their posts.
+/// A remote author's response to a quote of or a reply to one of their posts, or a local author's refusal of a remote quote.
 struct Approval: Sendable {
     struct Key: Hashable, Sendable {
         var interaction: Interaction
@@ -19,9 +19,10 @@ struct Approval: Sendable {
     init(_ id: String, _ key: Key) { (self.id, self.key) = (id, key) }
 
     init?(_ record: PersonalRecord) {
-        guard record.kind == .approval, record.by.isRemote, record.values.count == 3, let post = record.values[0].id,
+        guard record.kind == .approval, record.values.count == 3, let post = record.values[0].id,
             case .list(let about) = record.values[1], let interaction = about.first?.text.flatMap(Interaction.init),
-            let target = about.last?.id, let id = record.values[2].text
+            let target = about.last?.id, let id = record.values[2].text,
+            record.by.isRemote || interaction == .quote && id.isEmpty
         else { return nil }
         self.init(id, Key(interaction: interaction, post: post, target: target, author: record.by))
     }
@@ -38,6 +39,15 @@ struct Approval: Sendable {
         ]
     }
 
+    /// The step that stores a local author's refusal of a quote that the same transaction writes.
+    static func step(toRefuse quote: Transaction.Field, of post: KnownPost) -> Transaction.Step {
+        let fields: [Transaction.Field] = [
+            .value(.string(PersonalRecord.Kind.approval.rawValue)), .value(.string(post.author)), quote,
+            .value(.list([.string(Interaction.quote.rawValue), .id(post.id)])), .value(.string("")),
+        ]
+        return .write(space: BlogSpaces.relations, .init(fields), lease: .forever)
+    }
+
     static func template(id: String, by author: AccountName) -> Template {
         .strings(PersonalRecord.Kind.approval.rawValue, author.text, nil, nil, id)
     }
@@ -52,6 +62,8 @@ enum GrantedApproval {
     static func template(_ token: String, about post: UInt64, by author: AccountName) -> Template {
         Template(key(token, post, author).map { .literal($0) } + [.any])
     }
+
+    static func template(by author: String) -> Template { .strings("granted", author, nil, nil, nil) }
 
     /// The steps that give or withdraw an approval.
     static func steps(

@@ -34,7 +34,7 @@ struct FederationIndex: Sendable {
     /// All remote actors, and the followers of each local user.
     private(set) var inboxes = InboxTable()
     private(set) var followerInboxes: [AccountName: InboxTable] = [:]
-    private(set) var suspensions = SuspensionTable()
+    var suspensions = SuspensionTable()
     /// For each host, the number of its actors who follow a local user or are followed by one. Each incoming activity
     /// needs this.
     private var links: [String: Int] = [:]

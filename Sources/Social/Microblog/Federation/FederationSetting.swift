@@ -91,6 +91,8 @@ package enum FederationProblem: Equatable, Sendable {
     case otherAddress(String, expected: String)
     /// A server of an earlier version would accept posts without federating them.
     case outdatedServer
+    /// WebFinger at the account domain does not lead to the site's address. The servers still send and receive.
+    case noRedirect(from: String, to: String)
     /// Programs already use this space.
     case spaceInUse(String)
     /// This is a restored copy, and no admin has said that it is the real site.

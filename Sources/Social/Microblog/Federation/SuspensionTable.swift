@@ -6,6 +6,8 @@ struct SuspensionTable: Sendable {
     /// The blocked actors whose instances still get deliveries. Their follows must be rejected.
     private(set) var blockedAlone: Set<AccountName> = []
     private(set) var hidden: Set<AccountName> = []
+    /// The actors who have entered or left `hidden` since `takeChanged`.
+    private var changed: [AccountName] = []
     /// The actors whose `blockedSince` does not agree with the rules yet: see `settleSuspensions`.
     private(set) var unsettled: Set<AccountName> = []
     /// The actors by each domain for which a rule would apply to them.
@@ -21,9 +23,15 @@ struct SuspensionTable: Sendable {
             }
         }
         if isPresent { return evaluate(person, rules) }
-        hidden.remove(name)
+        setHidden(name, false)
         unsettled.remove(name)
     }
+
+    private mutating func setHidden(_ name: AccountName, _ isHidden: Bool) {
+        if isHidden ? hidden.insert(name).inserted : hidden.remove(name) != nil { changed.append(name) }
+    }
+
+    mutating func takeChanged() -> [AccountName] { exchange(&changed, with: []) }
 
     mutating func evaluate(_ person: RemotePerson, _ rules: HostRules) {
         let key = AccountName(person.name)
@@ -33,7 +41,7 @@ struct SuspensionTable: Sendable {
             blockedAlone.remove(key)
         }
         let (name, isBlocked) = (AccountName(person.name), rules.blocks(person))
-        if isBlocked || person.isSuspended { hidden.insert(name) } else { hidden.remove(name) }
+        setHidden(name, isBlocked || person.isSuspended)
         if isBlocked == (person.blockedSince == nil) { unsettled.insert(name) } else { unsettled.remove(name) }
     }
 }
@@ -41,6 +49,14 @@ struct SuspensionTable: Sendable {
 extension BlogIndex.State {
     /// Whether any local or remote account is suspended. Usually none is, and checks end here.
     var hasSuspensions: Bool { !accounts.suspended.isEmpty || !federation.suspensions.hidden.isEmpty }
+
+    /// Takes the follows of newly hidden actors out of the numbers on profiles, and puts those of restored actors back.
+    mutating func recountHiddenFollows() {
+        for name in federation.suspensions.takeChanged() {
+            followers.setHidden(
+                name, federation.suspensions.hidden.contains(name), following: (person(name)?.following ?? [:]).keys)
+        }
+    }
 
     func isSuspended(_ name: AccountName) -> Bool { accounts.suspended.contains(name) || federation.isSuspended(name) }
 }

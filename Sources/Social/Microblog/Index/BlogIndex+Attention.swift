@@ -33,7 +33,7 @@ extension BlogIndex.State {
         case .refusedNotifications:
             guard let other, record.values.count == 2, let last = record.values[1].id else { return }
             people[person].attention.refused[other] = isPresent ? last : nil
-        case .severed, .undelivered:
+        case .severed, .undelivered, .overQuota:
             if let notice = FederationNotice(record) { change(notice, id, for: record.by, isPresent: isPresent) }
         case .conversation: knownConversations.forget([record.by])
         case .notificationNumbers: people[person].attention.number(record, isPresent: isPresent)

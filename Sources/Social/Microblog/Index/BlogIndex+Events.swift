@@ -19,7 +19,9 @@ extension BlogIndex.State {
         case BlogSpaces.sessions: accounts.change(session: event.tuple, isPresent: isPresent)
         case BlogSpaces.topics: changeRights(by: id, fields.compactMap(\.text), isPresent: isPresent)
         case BlogSpaces.settings: change(setting: fields, id, isPresent: isPresent)
-        case FederationSpaces.people, FederationSpaces.rules: change(remote: event, isPresent: isPresent)
+        case FederationSpaces.people, FederationSpaces.rules:
+            change(remote: event, isPresent: isPresent)
+            recountHiddenFollows()
         default: break
         }
         return nil

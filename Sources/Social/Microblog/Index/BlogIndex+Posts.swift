@@ -36,9 +36,10 @@ extension BlogIndex.State {
             notification.post == key && (notifiedBefore.contains(name) || stays && notification.kind == .status)
                 || !stays && !new.isNew
         }
-        // Imported posts are not news.
-        if new.isBackfilled { return nil }
-        return stays ? .changed(new) : .posted(new)
+        // Imported and fetched posts are not news. A relayed post is, but not again when its own instance delivers it.
+        let isRelayed = new.limited?.remote?.isRelayed == true
+        if new.isBackfilled, !isRelayed { return nil }
+        return stays || isDelivered && isRelayed ? .changed(new) : .posted(new)
     }
 
     mutating func add(_ post: Post) {

@@ -45,6 +45,7 @@ extension BlogIndex.State {
                 let isOlder = details(of: quoted)?.quoteRuleSince.map { clock.time(of: TupleID(quote)) < $0 } ?? false
                 return isOlder || permission(toQuote: quoted, for: name) == .given ? nil : .rejected
             }
+            if federation.posts[quote] != nil, approval(of: .quote, quote, by: author) == "" { return .rejected }
             // Existing quotes stay when the author forbids further ones. A program can change what an old tuple of its user says, so the tuple must not
             // be older than the quoted post.
             guard let forbidden, let written = marks.value(of: .quoted, by: quoter, on: quote) else { return nil }
@@ -58,7 +59,7 @@ extension BlogIndex.State {
     func quotePolicy(of post: UInt64) -> QuotePolicy {
         guard isForAll(post) else { return .nobody }
         if federation.posts[post] != nil {
-            return details(of: post)?.quoteRule.map { QuotePolicy($0.automatic) } ?? .everybody
+            return details(of: post)?.quoteRule?.automatic ?? .everybody
         }
         let policy = posts[post].flatMap { marks.value(of: .quotePolicy, by: $0.author, on: post) }
         return policy.flatMap(facts.quotePolicy) ?? .everybody

@@ -8,7 +8,7 @@ extension BlogIndex.State {
     }
 
     func permission(by rule: InteractionRule, of author: AccountName, for name: AccountName) -> Permission {
-        func isIn(_ group: InteractionRule.Group) -> Bool {
+        func isIn(_ group: QuotePolicy) -> Bool {
             group == .everybody || group == .followers && followers[author]?[name] != nil
         }
         return name == author || isIn(rule.automatic)

@@ -4,6 +4,12 @@ struct FollowerTable: Sendable {
     /// By author, the users who want a notification of each new post, each with the id after which they want it.
     private(set) var watchers: [AccountName: [AccountName: UInt64]] = [:]
 
+    /// The remote actors whom lists of followers leave out.
+    private var hidden: Set<AccountName> = []
+    /// For each user, the number of hidden followers, and of hidden actors whom the user follows. Each post on a timeline
+    /// has its author's numbers, so they are not counted there.
+    private(set) var hiddenCounts: [AccountName: (followers: Int, following: Int)] = [:]
+
     /// The followers of a user, each with the id of the tuple; nil if there are none. The followed user need not exist.
     subscript(followed: AccountName) -> [AccountName: UInt64]? { followers[followed] }
 
@@ -12,7 +18,26 @@ struct FollowerTable: Sendable {
 
     /// - Parameter id: the id of the follow's tuple; nil removes the follower.
     mutating func set(follower: AccountName, of followed: AccountName, to id: UInt64?) {
+        if !hidden.isEmpty, (followers[followed]?[follower] == nil) != (id == nil) {
+            let step = id == nil ? -1 : 1
+            if hidden.contains(follower) { countHidden(of: followed, followers: step) }
+            if hidden.contains(followed) { countHidden(of: follower, following: step) }
+        }
         Self.set(follower, of: followed, to: id, in: &followers)
+    }
+
+    /// - Parameter following: the users whom the actor follows.
+    mutating func setHidden(_ name: AccountName, _ isHidden: Bool, following: some Sequence<AccountName>) {
+        guard isHidden ? hidden.insert(name).inserted : hidden.remove(name) != nil else { return }
+        let step = isHidden ? 1 : -1
+        for other in following { countHidden(of: other, followers: step) }
+        for other in (followers[name] ?? [:]).keys { countHidden(of: other, following: step) }
+    }
+
+    private mutating func countHidden(of name: AccountName, followers: Int = 0, following: Int = 0) {
+        let old = hiddenCounts[name] ?? (0, 0)
+        let new = (old.followers + followers, old.following + following)
+        hiddenCounts[name] = new == (0, 0) ? nil : new
     }
 
     /// - Parameter id: the id after which the watcher wants notifications; nil removes the watcher.

@@ -8,6 +8,8 @@ package enum FederationNotice: Equatable, Sendable {
     case severed(target: String, rule: UInt64, followers: Int, followed: Int)
     /// A post has not reached an instance or account.
     case undelivered(target: String, post: UInt64)
+    /// Remote posts that the user chose will expire, because the user's quota is full. Months have 30 days, and count from 1970.
+    case overQuota(month: UInt64)
 
     static let lease = Timeout.milliseconds(366 * BlogIndex.State.day)
 
@@ -16,6 +18,7 @@ package enum FederationNotice: Equatable, Sendable {
             let id = record.values[1].id
         else { return nil }
         switch (record.kind, record.values.last) {
+        case (.overQuota, _): self = .overQuota(month: id)
         case (.undelivered, _): self = .undelivered(target: target, post: id)
         case (.severed, .list(let counts)?) where counts.count == 2:
             self = .severed(
@@ -31,6 +34,7 @@ package enum FederationNotice: Equatable, Sendable {
                 .severed, by: name,
                 [.string(target), .id(rule), .list([.int(Int64(followers)), .int(Int64(followed))])])
         case .undelivered(let target, let post): PersonalRecord(.undelivered, by: name, [.string(target), .id(post)])
+        case .overQuota(let month): PersonalRecord(.overQuota, by: name, [.string("chosen"), .id(month)])
         }
     }
 
@@ -41,12 +45,16 @@ package enum FederationNotice: Equatable, Sendable {
                 "This site has blocked \(target). Followers that you lose: \(String(followers)). Accounts that you can no longer follow: \(String(followed))."
             )
         case .undelivered(let target, _): Phrase("Your post has not reached \(target).")
+        case .overQuota:
+            Phrase(
+                "Your space for posts from other instances is full. New ones that you like, boost or bookmark go after two weeks. Remove some likes or bookmarks, or ask an admin."
+            )
         }
     }
 }
 
 extension BlogDatabase {
-    /// Notifies a user, once for each rule or post.
+    /// Notifies a user, once for each rule, post or month.
     func tell(_ name: AccountName, _ notice: FederationNotice) async throws {
         let record = notice.record(for: name)
         let (space, same) = (record.kind.space, record.template(anyLast: record.values.count - 2))
@@ -64,6 +72,8 @@ extension BlogIndex.State {
         switch notice {
         case .severed: notify(name, .init(id: id, kind: .severed, from: name))
         case .undelivered(_, let post): notify(name, .init(id: id, kind: .undelivered, from: name, post: post))
+        // Apps and pages show only the notice's sentence, so it needs no kind of its own.
+        case .overQuota: notify(name, .init(id: id, kind: .undelivered, from: name))
         }
     }
 }

@@ -29,7 +29,7 @@ package struct PostDetails: Hashable, Sendable {
 
     /// The people who may reply. Mentioned people always may.
     package var replyPolicy: QuotePolicy {
-        get { replyRule.map { QuotePolicy($0.automatic) } ?? .everybody }
+        get { replyRule?.automatic ?? .everybody }
         set { replyRule = newValue == .everybody ? nil : newValue.rule }
     }
 

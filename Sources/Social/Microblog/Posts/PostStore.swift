@@ -3,8 +3,12 @@ import TupleSpace
 /// A simple microblog over a tuplespace: it writes posts, and reads timelines. It has no state of its own.
 package struct PostStore: Sendable {
     private let store: any TupleStore
+    private let postLength: Int
 
-    package init(store: any TupleStore) { self.store = store }
+    /// - Parameter postLength: see `Site.postLength`. Only servers may read that setting from the store.
+    package init(store: any TupleStore, postLength: Int = Site.postLengths.lowerBound) {
+        (self.store, self.postLength) = (store, postLength)
+    }
 
     /// Writes a post in its plain form.
     /// - Parameter key: if given, a repeated call writes nothing more.
@@ -12,7 +16,7 @@ package struct PostStore: Sendable {
     package func post(
         user: String, topic: String, message: String, key: IdempotencyKey? = nil
     ) async throws -> WriteResult {
-        try PostRules.check(user: user, topic: topic, message: message)
+        try PostRules.check(user: user, topic: topic, message: message, limit: postLength)
         let tuple = Post.tuple(
             user: PostRules.plain(user: user), topic: PostRules.plain(topic: topic),
             message: PostRules.plain(message: message))

@@ -1,15 +1,5 @@
-import Federation
+@_exported import enum Federation.QuotePolicy
 import TupleSpace
-
-/// The people who may quote or reply to a post, besides its author.
-package enum QuotePolicy: String, Sendable, CaseIterable {
-    case everybody = "public"
-    case followers, nobody
-
-    init(_ group: InteractionRule.Group) { self = QuotePolicy(rawValue: group.rawValue) ?? .nobody }
-
-    package var rule: InteractionRule { InteractionRule(automatic: .init(rawValue: rawValue) ?? .nobody) }
-}
 
 /// The quoted post, as a reader of the post that quotes it sees it.
 package struct Quote: Equatable, Sendable {

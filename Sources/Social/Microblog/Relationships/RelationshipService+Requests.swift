@@ -108,7 +108,7 @@ extension RelationshipService {
         let rest = text.firstRange(of: "://").map { text[$0.upperBound...] } ?? text[...]
         let name = String((rest.split(separator: "@").last ?? "").prefix { $0 != "/" })
         // The names of accounts have other letters encoded. The caller refuses what is no host name.
-        return name.utf8.allSatisfy { $0 < 0x80 } ? name : (try? ServerName.read(name)) ?? name
+        return name.utf8.allSatisfy { $0 < 0x80 } ? name : (try? InstanceName.read(name)) ?? name
     }
 }
 

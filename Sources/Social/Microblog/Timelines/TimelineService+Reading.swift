@@ -326,7 +326,7 @@ extension BlogIndex.State {
     ) {
         view.quotePolicy = quotePolicy(of: id)
         if let rule = view.details.quoteRule, !view.visibility.isClosed {
-            view.manualQuotePolicy = QuotePolicy(rule.manual)
+            view.manualQuotePolicy = rule.manual
         }
         if let parent, parent.author.isRemote {
             view.awaitsApproval = permission(ofReply: id, to: parent.post) == .needsApproval

@@ -222,7 +222,8 @@ extension FederationHTTP {
         guard let id = UInt64(context.parameter("id")),
             let answers = try await microblog.outbox.answers(to: TupleID(id), upTo: Self.answerLimit, at: site)
         else { throw Self.nothing }
-        return Self.response(OutgoingCollection.replies(to: id, answers, at: site))
+        let isPage = context.query.contains { $0.name == "page" }
+        return Self.response(OutgoingCollection.replies(to: id, answers, asPage: isPage, at: site))
     }
 
     private func count(

@@ -32,15 +32,16 @@ final class BackgroundWork: Sendable {
         }
     }
 
-    /// Begins work, unless it was begun within the last ten minutes.
+    /// Begins work, unless it was begun a short time ago.
     /// - Parameters:
     ///   - name: the same for the same work.
     ///   - host: the other instance.
+    ///   - pause: the time before the same work may begin again.
     ///   - work: returns whether the instance responded.
     /// - Returns: the running work, whoever began it; nil if it is done or does not begin.
     @discardableResult
     func begin(
-        _ name: String, at host: String, _ work: @escaping @Sendable () async -> Bool
+        _ name: String, at host: String, pause: Duration = pause, _ work: @escaping @Sendable () async -> Bool
     ) -> Task<Void, Never>? {
         let now = now()
         return state.withLock { state in
@@ -48,7 +49,7 @@ final class BackgroundWork: Sendable {
             if let next = state.next[name], next > now { return nil }
             if state.next.count >= Self.remembered { state.next = state.next.filter { $0.value > now } }
             guard state.tasks.count < Self.limit, state.next.count < Self.remembered else { return nil }
-            state.next[name] = now + Self.pause
+            state.next[name] = now + pause
             let task = Task {
                 _ = await self.turns.run(host) { ((), await work()) }
                 self.state.withLock { $0.tasks[name] = nil }

@@ -26,12 +26,20 @@ extension RemoteResolver {
                 resolveReferences(in: fetched.note, at: site)
                 return await microblog.inbox.apply(activity) == .done
             }
+        // GoToSocial sends no activity for a pin.
+        case .changeProfile where federation.isFollowed(federation.identify(activity.person).name):
+            references.begin("pins \(activity.person.id)", at: activity.person.host, pause: .zero) { [self] in
+                await fetchPins(of: federation.identify(activity.person), at: site)
+                return true
+            }
         case .relay(.offers(let uri)):
             guard !relayed.isFull else { return false }
             relayed.begin(uri, at: RemotePerson.host(of: uri)) { [self] in
-                guard let fetched = await store(uri, isRelayed: true, at: site) else { return false }
-                resolveQuote(in: fetched.note, at: site)
-                return true
+                if await store(relayed: uri, at: site) { return true }
+                await postpone(
+                    DeferredActivity(
+                        digest: activity.digest, signer: activity.person.id, object: uri, tried: microblog.clock.now))
+                return false
             }
         case .relay(.follows):
             guard let relay = federation.relay(at: activity.person.host) else { break }
@@ -90,11 +98,32 @@ extension RemoteResolver {
         }
     }
 
-    private func store(_ uri: String, isRelayed: Bool = false, at site: SiteAddress) async -> FetchedNote? {
-        guard case .found(var fetched) = await client.find(NoteSearch(uri, now: microblog.clock.now), at: site) else {
+    /// - Returns: whether the activity is stored for a retry.
+    @discardableResult
+    func postpone(_ activity: DeferredActivity) async -> Bool {
+        await microblog.log.attempt(to: "defer an incoming activity") { try await microblog.inbox.postpone(activity) }
+            != nil
+    }
+
+    /// - Returns: false if a later attempt may succeed.
+    func store(relayed uri: String, at site: SiteAddress) async -> Bool {
+        switch await client.find(NoteSearch(uri, now: microblog.clock.now), at: site) {
+        case .found(var fetched):
+            fetched.isRelayed = true
+            let stored = await microblog.log.attempt(to: "store a remote post") {
+                try await microblog.inbox.store([fetched])
+            }
+            resolveQuote(in: fetched.note, at: site)
+            return stored != nil
+        case .nothing: return true
+        case .silence, .fetch: return false
+        }
+    }
+
+    private func store(_ uri: String, at site: SiteAddress) async -> FetchedNote? {
+        guard case .found(let fetched) = await client.find(NoteSearch(uri, now: microblog.clock.now), at: site) else {
             return nil
         }
-        fetched.isRelayed = isRelayed
         await microblog.log.attempt(to: "store a remote post") { try await microblog.inbox.store([fetched]) }
         return fetched
     }

@@ -7,15 +7,19 @@ extension RemoteResolver {
     /// The links of one profile that are checked.
     private static let linkLimit = 6
 
+    func fetchPins(of person: RemotePerson, at site: SiteAddress) async {
+        let search = ThreadResolver(.pinned(person), now: microblog.clock.now)
+        guard case .found(let notes) = await client.find(search, at: site, isFresh: true) else { return }
+        await microblog.log.attempt(to: "store a remote post") {
+            try await microblog.inbox.store(pinned: notes, by: person)
+        }
+        for fetched in notes { resolveReferences(in: fetched.note, at: site) }
+    }
+
     /// Fetches the parts of a profile that are not in the actor's document: pinned posts, numbers and verified links.
     func completeProfile(of person: RemotePerson, at site: SiteAddress) async {
         let now = microblog.clock.now
-        if case .found(let notes) = await client.find(ThreadResolver(.pinned(person), now: now), at: site) {
-            await microblog.log.attempt(to: "store a remote post") {
-                try await microblog.inbox.store(pinned: notes, by: person)
-            }
-            for fetched in notes { resolveReferences(in: fetched.note, at: site) }
-        }
+        await fetchPins(of: person, at: site)
         var survey = RemotePerson.Survey(totals: [], verified: [], time: now)
         for collection in [person.followers, person.following, person.outbox] {
             var result = FetchResult.missing

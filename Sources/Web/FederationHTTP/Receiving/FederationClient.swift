@@ -1,3 +1,4 @@
+import Foundation
 import RichText
 import Federation
 import HTTPServer
@@ -190,6 +191,25 @@ final class FederationClient: Sendable {
         return reply?.status == 200 ? reply?.body : nil
     }
 
+    /// Whether the account domain passes a WebFinger request on to the site, by a redirect or as a proxy.
+    func accountDomainLeads(to site: SiteAddress) async -> Bool {
+        let target = "/.well-known/webfinger?resource=acct:\(site.host)@\(site.host)"
+        guard let url = OutgoingURL(written: "https://\(site.accountDomain)\(target)") else { return false }
+        let redirect = Mutex<String?>(nil)
+        // The redirect to this site is not followed, because many servers cannot reach their own public address.
+        let reply = try? await http.get(
+            url, redirects: FederationLimits.redirects,
+            headers: { _ in [(name: "Accept", value: Self.accepted(.webFinger)), ("User-Agent", site.agent)] },
+            if: { next in
+                if next.host == site.host { redirect.withLock { $0 = next.target } }
+                return next.host != site.host
+            }
+        ).reply
+        if let redirect = redirect.withLock({ $0 }) { return redirect.removingPercentEncoding == target }
+        let links = reply.flatMap { Documents.parse($0.body) }?["links"]?.elements ?? []
+        return links.contains { $0["href"]?.string == site.actor }
+    }
+
     /// Sends an activity of the instance actor.
     /// - Returns: whether the inbox took it.
     func send(_ activity: JSON, to inbox: String, at site: SiteAddress) async throws -> Bool {
@@ -208,10 +228,14 @@ final class FederationClient: Sendable {
 
     /// Does all fetches of a search. If the task is cancelled, the search ends as if the other instance were
     /// unreachable.
-    func find<Search: DocumentSearch>(_ search: Search, at site: SiteAddress) async -> SearchStep<Search.Found> {
+    func find<Search: DocumentSearch>(_ search: Search, at site: SiteAddress, isFresh: Bool = false) async
+        -> SearchStep<Search.Found>
+    {
         var search = search
         var step = search.begin(microblog.federation)
-        while case .fetch(let fetch) = step { step = search.resume(await get(fetch, at: site), microblog.federation) }
+        while case .fetch(let fetch) = step {
+            step = search.resume(await get(fetch, at: site, isFresh: isFresh), microblog.federation)
+        }
         return step
     }
 

@@ -94,7 +94,7 @@ extension FederationHTTP {
 
     /// Fetches what the check of an activity needs.
     /// - Parameter step: the first fetch.
-    private func check(
+    func check(
         _ inboxRequest: InboxRequest, _ step: InboxRequest.Step, at site: SiteAddress, asksThirdInstances: Bool
     ) async -> (request: InboxRequest, step: InboxRequest.Step) {
         await withTimeout(Self.longestCheck) { [self] in
@@ -113,38 +113,8 @@ extension FederationHTTP {
         } ?? (inboxRequest, .answer(503))
     }
 
-    /// How long a sender waits for a third instance.
-    private static let thirdInstanceTimeout = Duration.seconds(3)
-
-    /// Finishes an activity about a post on a third instance. If that instance is slow or down, the sender still gets
-    /// 202, and this server retries. Senders pause all their deliveries after a few failures.
-    private func finish(
-        _ request: InboxRequest, asking fetch: Fetch, from host: String, bytes: Int, at site: SiteAddress
-    ) async -> Result<Int, APIError> {
-        guard deferred.enter(host, bytes: bytes) else { return .failure(Self.later) }
-        @Sendable func attempt() async -> Result<Int, APIError> {
-            await finish(check(request, .fetch(fetch), at: site, asksThirdInstances: true).step, at: site)
-        }
-        let first = Task { await attempt() }
-        if let result = await first.value(within: Self.thirdInstanceTimeout), result != .success(503) {
-            deferred.leave(host, bytes: bytes)
-            return result
-        }
-        Task {
-            defer { deferred.leave(host, bytes: bytes) }
-            if await first.value == .success(202) { return }
-            for pause in times.thirdInstance {
-                // No event tells when the third instance is back.
-                try await Task.sleep(for: pause)
-                if await attempt() == .success(202) { return }
-            }
-            refusals.note(RemotePerson.host(of: fetch.url), .silence)
-        }
-        return .success(202)
-    }
-
     /// - Returns: the status of the response.
-    private func finish(_ step: InboxRequest.Step, at site: SiteAddress) async -> Result<Int, APIError> {
+    func finish(_ step: InboxRequest.Step, at site: SiteAddress) async -> Result<Int, APIError> {
         switch step {
         case .answer(let status): return .success(status)
         case .fetch: return .failure(Self.later)
@@ -167,7 +137,7 @@ extension FederationHTTP {
         }
     }
 
-    private static let later = APIError(
+    static let later = APIError(
         .serviceUnavailable, "busy", "this server cannot take the activity now", headers: [.retryAfter: "60"])
     static let silence = APIError(
         .serviceUnavailable, "silence", "this server could not fetch your key in time", headers: [.retryAfter: "60"])

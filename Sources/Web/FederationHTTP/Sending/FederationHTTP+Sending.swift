@@ -20,6 +20,8 @@ extension FederationHTTP {
             group.addTask { await mentions.run() }
             group.addTask { [media] in await media.run() }
             group.addTask { [refusals] in await refusals.run() }
+            group.addTask { await self.retryDeferredActivities() }
+            group.addTask { await self.watchAccountDomain() }
             var problem: FederationProblem?
             while !Task.isCancelled {
                 // The state also depends on this server's address and on its index. No event tells when these change, so look again after a while.

@@ -134,7 +134,12 @@ extension Entities {
     /// The fields of a profile as their owner wrote them.
     private func fieldSources(_ account: Account) -> JSON {
         .array(
-            account.profile.fields.map { ["name": .string($0.name), "value": .string($0.value), "verified_at": nil] })
+            account.profile.fields.map {
+                [
+                    "name": .string($0.name), "value": .string($0.value),
+                    "verified_at": .text(account.profile.verified[$0.value].map(Timestamp.precise)),
+                ]
+            })
     }
 
     /// A user's own profile, as the user edits it.

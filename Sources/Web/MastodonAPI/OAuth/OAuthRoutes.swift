@@ -31,7 +31,7 @@ extension MastodonAPI {
             let id = application.id(key)
             return call.respond(
                 json(application, key).adding([
-                    "id": .string(String(id.suffix(12))), "client_id": .string(id),
+                    "client_id": .string(id),
                     "client_secret": .string(ClientApplication.secret(ofID: id, key)), "client_secret_expires_at": 0,
                 ]))
         }
@@ -88,6 +88,7 @@ extension MastodonAPI {
                 "revocation_endpoint": .string(origin + "/oauth/revoke"),
                 "userinfo_endpoint": .string(origin + "/oauth/userinfo"),
                 "app_registration_endpoint": .string(origin + "/api/v1/apps"),
+                "service_documentation": "https://docs.joinmastodon.org/",
                 "scopes_supported": .array(Scopes.supported.map { .string($0) }),
                 "response_types_supported": ["code"], "response_modes_supported": ["query"],
                 "grant_types_supported": ["authorization_code", "client_credentials"],
@@ -100,7 +101,7 @@ extension MastodonAPI {
     /// - Parameter key: the cluster's secret.
     private func json(_ application: ClientApplication, _ key: [UInt8]) -> JSON {
         [
-            "name": .string(application.name),
+            "id": .string(String(application.id(key).suffix(12))), "name": .string(application.name),
             "website": .text(application.website.isEmpty ? nil : application.website),
             "scopes": .array(application.scopes.names.map { .string($0) }),
             "redirect_uri": .string(application.redirects.joined(separator: "\n")),

@@ -34,14 +34,12 @@ extension MastodonAPI {
                     Self.changed(PeopleCollection(name: name), call.parameters), with: people, as: user)
                 return try show(id, call)
             }
-            for method in [HTTPRequest.Method.patch, .put] {
-                on(&routes, method, "\(path)/:id", needs: "write:collections") { call, user in
-                    let id = try own(call, user)
-                    try await microblog.relationships.changeCollection(id, as: user) { collection in
-                        collection = Self.changed(collection, call.parameters)
-                    }
-                    return try show(id, call)
+            on(&routes, .put, "\(path)/:id", needs: "write:collections") { call, user in
+                let id = try own(call, user)
+                try await microblog.relationships.changeCollection(id, as: user) { collection in
+                    collection = Self.changed(collection, call.parameters)
                 }
+                return try show(id, call)
             }
             on(&routes, .delete, "\(path)/:id", needs: "write:collections") { call, user in
                 try await microblog.relationships.deleteCollection(try own(call, user), as: user)

@@ -38,10 +38,17 @@ extension MastodonAPI {
         }
         on("v1/instance/languages") { $0.respond(PostLanguages.json) }
         on("v1/instance/peers") { $0.respond(.array(microblog.federation.peers.sorted().map { .string($0) })) }
+        on("v1/peers/search") { call in
+            let start = (call.parameters["q"] ?? "").lowercased()
+            let found = microblog.federation.peers.filter { !start.isEmpty && $0.hasPrefix(start) }
+            return call.respond(.array(found.sorted().prefix(10).map { .string($0) }))
+        }
         on("v1/instance/domain_blocks") { $0.respond(publishedServers ?? []) }
 
         on("v1/custom_emojis") { $0.respond($0.entities.emoji(microblog.pictures.emoji)) }
         self.on(&routes, .get, "/api/v1/announcements") { $0.respond([]) }
+        on("v1/accounts/:id/identity_proofs") { $0.respond([]) }
+        on("v1/annual_reports") { $0.respond(["annual_reports": [], "accounts": [], "statuses": []]) }
         on("v1/instance/translation_languages") { $0.respond([:]) }
         on("v1/instance/activity") { call in
             let weeks = microblog.site.activity(now: microblog.clock.now)

@@ -15,29 +15,27 @@ extension MastodonAPI {
         on(&routes, .get, "/api/v1/notifications/policy", needs: "read:notifications") { call, user in
             try await policy(call, user, isOld: true)
         }
-        for method in [HTTPRequest.Method.patch, .put] {
-            on(&routes, method, "/api/v2/notifications/policy", needs: "write:notifications") { call, user in
-                var policy = microblog.notifications.notificationPolicy(of: user)
-                for people in NotificationPolicy.People.allCases {
-                    guard let word = call.parameters["for_\(people.rawValue)"] else { continue }
-                    guard let action = NotificationPolicy.Action(rawValue: word) else {
-                        throw APIError(
-                            .unprocessableContent, "invalid",
-                            "'for_\(people.rawValue)' is accept, filter or drop, and not '\(word.prefix(32))'")
-                    }
-                    policy.actions[people] = action
+        on(&routes, .put, "/api/v2/notifications/policy", needs: "write:notifications") { call, user in
+            var policy = microblog.notifications.notificationPolicy(of: user)
+            for people in NotificationPolicy.People.allCases {
+                guard let word = call.parameters["for_\(people.rawValue)"] else { continue }
+                guard let action = NotificationPolicy.Action(rawValue: word) else {
+                    throw APIError(
+                        .unprocessableContent, "invalid",
+                        "'for_\(people.rawValue)' is accept, filter or drop, and not '\(word.prefix(32))'")
                 }
-                try await microblog.notifications.setNotificationPolicy(policy, of: user)
-                return try await self.policy(call, user, isOld: false)
+                policy.actions[people] = action
             }
-            on(&routes, method, "/api/v1/notifications/policy", needs: "write:notifications") { call, user in
-                var policy = microblog.notifications.notificationPolicy(of: user)
-                for people in Self.oldNames where call.parameters["filter_\(people.rawValue)"] != nil {
-                    policy.actions[people] = call.parameters.flag("filter_\(people.rawValue)") ? .filter : .accept
-                }
-                try await microblog.notifications.setNotificationPolicy(policy, of: user)
-                return try await self.policy(call, user, isOld: true)
+            try await microblog.notifications.setNotificationPolicy(policy, of: user)
+            return try await self.policy(call, user, isOld: false)
+        }
+        on(&routes, .put, "/api/v1/notifications/policy", needs: "write:notifications") { call, user in
+            var policy = microblog.notifications.notificationPolicy(of: user)
+            for people in Self.oldNames where call.parameters["filter_\(people.rawValue)"] != nil {
+                policy.actions[people] = call.parameters.flag("filter_\(people.rawValue)") ? .filter : .accept
             }
+            try await microblog.notifications.setNotificationPolicy(policy, of: user)
+            return try await self.policy(call, user, isOld: true)
         }
     }
 

@@ -48,7 +48,10 @@ extension MastodonAPI {
         var profile = try user.account.profile.changed(by: parameters).checked()
         try await microblog.pictures.addPictures(parameters, to: &profile, as: user, limits)
         try await microblog.accounts.set(preferences, as: user)
-        guard profile != user.account.profile else { return user.account }
+        guard profile != user.account.profile else {
+            microblog.accounts.verifyLinks(of: user.account)
+            return user.account
+        }
         return try await microblog.accounts.update(profile, of: user)
     }
 }

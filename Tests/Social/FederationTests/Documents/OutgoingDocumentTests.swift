@@ -44,7 +44,8 @@ struct OutgoingDocumentTests {
                 "tag":[{"type":"Mention","href":"https://b.example/bea","name":"@bea@b.example"},\
                 {"type":"Hashtag","href":"https://a.example/tags/rain","name":"#rain"}],\
                 "attachment":[{"type":"Image","mediaType":"image/png","url":"https://a.example/media/6","name":"a puddle","width":4,"height":3}],\
-                "replies":"https://a.example/posts/7/replies"}
+                "replies":{"id":"https://a.example/posts/7/replies","type":"Collection","first":{"type":"CollectionPage",\
+                "partOf":"https://a.example/posts/7/replies","items":[],"next":"https://a.example/posts/7/replies?page=1"}}}
                 """)
     }
 

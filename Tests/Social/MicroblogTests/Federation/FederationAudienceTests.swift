@@ -242,7 +242,7 @@ struct FederationAudienceTests {
     }
 
     @Test("a reply to a post for followers reaches its author, also from people who approve nobody")
-    func answersElsewhere() async throws {
+    func remoteReplies() async throws {
         try await Site.use { site in
             let note = try Site.note(
                 "for friends", to: ["https://b.example/bea/followers", "\(Site.address)/users/bob"])

@@ -62,6 +62,23 @@ struct RetentionTests {
         }
     }
 
+    @Test("a user is told once that a chosen post does not fit")
+    func fullQuota() async throws {
+        try await Site.use { site in
+            let post = try await site.deliver(try Site.note("keep me"))
+            try await site.blog.posts.mark(post, .bookmark, true, as: site.bob)
+            let now = site.blog.clock.now
+            for (quota, notices) in [(1 << 20, 0), (0, 1), (0, 1)] {
+                try await site.federationMaintenance.sweepPosts(.init(quota: quota, count: 9, bytes: .max), at: now)
+                let found = try await site.notifications(of: site.bob).compactMap {
+                    site.blog.notifications.federationNotice($0.notification)
+                }
+                #expect(found.count == notices)
+            }
+            #expect(try await site.notifications(of: site.alice).isEmpty)
+        }
+    }
+
     @Test("a chosen post keeps 20 ancestors")
     func ancestors() {
         var posts = (1...30).map { (id: UInt64) in

@@ -41,6 +41,52 @@ struct RichPostRuleTests {
         }
     }
 
+    @Test("a post with too many tags ends with a link to the original", arguments: [50, 51])
+    func manyTags(_ count: Int) async throws {
+        try await FederatedMicroblog.use { site in
+            let tags = (1...count).map { number -> JSON in ["type": "Hashtag", "name": .string("#t\(number)")] }
+            let post = try await site.deliver(try FederatedMicroblog.note("hi", tags: tags))
+            let message = try await site.blog.timelines.status(post, for: "bob").original.post.message
+            #expect(message == (count == 50 ? "hi" : "hi\n\nhttps://b.example/p/1"))
+        }
+    }
+
+    @Test("streams get a relayed post once, and no other fetched post")
+    func relayedNews() async throws {
+        try await FederatedMicroblog.use { site in
+            let (changes, bea) = (site.blog.changes(), FederatedMicroblog.person("bea"))
+            var relayed = FetchedNote(try FederatedMicroblog.note("relayed"), by: bea)
+            relayed.isRelayed = true
+            _ = try await site.inbox.store([
+                relayed, FetchedNote(try FederatedMicroblog.note("old", id: "https://b.example/p/2"), by: bea),
+            ])
+            _ = try await site.post("between")
+            _ = try await site.deliver(relayed.note)
+            _ = try await site.post("last")
+            var messages: [String] = []
+            for await batch in changes {
+                for case .posted(let post) in batch { messages.append(post.message) }
+                if messages.last == "last" { break }
+            }
+            #expect(messages == ["relayed", "between", "last"])
+        }
+    }
+
+    @Test("feature level 8 writes no outbox entry that older servers would drop")
+    func olderSenders() async throws {
+        try await TestMicroblog.use({ ($0.featureLevel, $0.place) = ({ 8 }, { FederatedMicroblog.place }) }) { test in
+            let site = FederatedMicroblog(
+                test: test, alice: try await test.signIn("alice"), bob: try await test.signIn("bob"))
+            try await site.prepare()
+            try await site.federationAdmin.turnOn(by: site.alice)
+            let remote = try await site.deliver(try FederatedMicroblog.note("hi"))
+            var draft = Draft(message: "Look")
+            draft.quoted = QuotedAddress(remote, url: "https://blog.example/posts/\(remote)")
+            try await site.blog.accounts.pin(try await site.blog.posts.post(draft, as: site.bob), true, as: site.bob)
+            #expect(try await site.takeEntries().map(\.action) == [.post])
+        }
+    }
+
     @Test("feature level 8 refuses the data that older servers would drop")
     func olderServers() async throws {
         try await TestMicroblog.use({ $0.featureLevel = { 8 } }) { test in

@@ -22,6 +22,11 @@ struct SuspensionTests {
             await site.receive(.post(try Site.note("spam"), answers: try site.known(post)))
             try await site.federationAdmin.set(HostRule(.block, target), byOperator: "olga")
             #expect(try await replies(to: post, site) == 0)
+            func counts() -> [Int] {
+                let counts = site.blog.accounts.counts(of: "bob")
+                return [counts.followers, counts.following]
+            }
+            #expect(counts() == [0, 0])
             try await eventually("the block is settled") {
                 site.federation.person("bea@b.example")?.blockedSince != nil
             }
@@ -39,12 +44,14 @@ struct SuspensionTests {
             #expect(try await replies(to: post, site) == 1)
             let relationship = site.blog.relationships.relationship(of: "bob", to: "bea@b.example")
             #expect(relationship.isFollowing && relationship.isFollowedBy == rejections.isEmpty)
+            #expect(counts() == [rejections.isEmpty ? 1 : 0, 1])
 
             try await site.federationAdmin.set(HostRule(.block, target), by: site.alice)
             try await eventually("the data is deleted") {
                 try await site.prune(afterDays: 31)
                 return site.federation.post(uri: "https://b.example/p/1") == nil && !site.isLinked("bea@b.example")
             }
+            #expect(counts() == [0, 0])
         }
     }
 

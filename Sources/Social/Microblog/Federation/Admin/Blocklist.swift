@@ -78,7 +78,7 @@ package struct Blocklist: Sendable {
             // The words in a header may also be in a comment about an instance. A line that cannot be parsed is no
             // header.
             guard let fields = try? SeparatedText.rows(line, separator: separator).first?.fields,
-                !fields.contains(where: { (try? ServerName.read($0)) != nil })
+                !fields.contains(where: { (try? InstanceName.read($0)) != nil })
             else { return [:] }
             let found = fields.enumerated().compactMap { place, text in
                 headers[word(text)].map { ($0, place) }
@@ -162,13 +162,13 @@ package struct Blocklist: Sendable {
         let names = fields.filter { !$0.isEmpty }
         let hasReason = names.dropFirst().contains { $0.contains("/") || $0.contains("@") }
         // Parsing only tests whether each field is a host name.
-        if names.count > 1, !hasReason, names.allSatisfy({ (try? ServerName.read($0)) != nil }) {
+        if names.count > 1, !hasReason, names.allSatisfy({ (try? InstanceName.read($0)) != nil }) {
             for name in names { add(name, nil, RuleChange(), usual: kind) }
             return
         }
         // There may be a number before the instance.
         let place = fields.firstIndex { field in
-            do throws(ServerName.Problem) { _ = try ServerName.read(field) } catch { return error == .hidden }
+            do throws(InstanceName.Problem) { _ = try InstanceName.read(field) } catch { return error == .hidden }
             return true
         }
         let rest = fields[((place ?? 0) + 1)...]
@@ -204,8 +204,8 @@ package struct Blocklist: Sendable {
         guard change.kind != nil else {
             return leftOut.add("Unknown severity", "\(severity?.prefix(40) ?? "") (\(name.prefix(60)))")
         }
-        do throws(ServerName.Problem) {
-            let host = try ServerName.read(name)
+        do throws(InstanceName.Problem) {
+            let host = try InstanceName.read(name)
             // A rule counts even if its comment is unusable.
             change.comment = change.comment.flatMap { try? RuleChange.plain(comment: $0, isCut: true) }
             rows.append(Row(host: host, change: change))

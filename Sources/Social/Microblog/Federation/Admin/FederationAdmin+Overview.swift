@@ -22,6 +22,9 @@ extension FederationAdmin {
                 overview.problems.append(.noAddress)
             }
             if let own = cluster ?? place?.cluster, setting.isCopy(in: own) { overview.problems.append(.copy) }
+            if overview.problems.isEmpty, let domain = setting.accountDomain, try await lacksRedirect() {
+                overview.problems.append(.noRedirect(from: domain, to: setting.address))
+            }
         }
         guard overview.setting != nil else { return overview }
         let follows = Template([.any, .any, .any, .literal(.string("follow"))])
@@ -39,6 +42,22 @@ extension FederationAdmin {
         overview.rules = Int(
             clamping: try await server.count(Self.anyRule, in: FederationSpaces.rules, consistency: .local).count)
         return overview
+    }
+
+    private static let missingRedirect: [Value] = [.string("no redirect")]
+
+    private func lacksRedirect() async throws -> Bool {
+        try await !database.readAll(Template(exactly: Self.missingRedirect), from: FederationSpaces.hosts).isEmpty
+    }
+
+    /// Records whether WebFinger at the account domain leads to this site. Only a change is written.
+    package func noteRedirect(works: Bool) async throws {
+        guard try await lacksRedirect() == works else { return }
+        var transaction = BlogTransaction([
+            .takeIfAny(space: FederationSpaces.hosts, .init(exactly: Self.missingRedirect))
+        ])
+        if !works { transaction.add(.write(Self.missingRedirect, to: FederationSpaces.hosts)) }
+        try await database.commit(transaction)
     }
 
     /// The refusals of the last week, the latest first.
@@ -64,6 +83,8 @@ extension FederationAdmin {
         case "rejected": Phrase("It refused something that this site sent.")
         case "quota":
             Phrase("The quota for keeping remote posts is full, so these expire. Add memory, or block the sender.")
+        case "approvals":
+            Phrase("Its quotes and replies have filled an author’s quota of approvals. Block it if they are spam.")
         default: Phrase(verbatim: reason)
         }
     }

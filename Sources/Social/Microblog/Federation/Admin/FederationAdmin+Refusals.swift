@@ -18,6 +18,18 @@ package enum RefusalReason: String, Sendable, CaseIterable {
     case rejected
     /// Posts from the instance, or posts that a local user chose, will expire because their quota is full.
     case quota
+    /// The instance holds most of the approvals of a local author whose quota is full.
+    case approvals
+}
+
+extension RefusalRecord {
+    /// The steps that store this record instead of an earlier one with the same instance and reason.
+    var replacement: [Transaction.Step] {
+        [
+            .takeIfAny(space: FederationSpaces.hosts, .init(Self.template(host: host, reason: reason))),
+            .write(fields, to: FederationSpaces.hosts, lease: .milliseconds(FederationLimits.outboxMilliseconds)),
+        ]
+    }
 }
 
 extension FederationAdmin {

@@ -90,7 +90,7 @@ extension FederationAdmin {
 
     package func removeRule(for host: String, by administrator: Administrator) async throws {
         // Earlier rules may have names that are refused today.
-        let host = (try? ServerName.read(host)) ?? host.trimmed.lowercased()
+        let host = (try? InstanceName.read(host)) ?? host.trimmed.lowercased()
         let steps: [Transaction.Step] = [
             .takeIfAny(space: FederationSpaces.rules, .init(Self.template(for: host))),
             .auditEntry("federation", administrator.name, String(host.prefix(255)), "unblock"),
@@ -122,7 +122,7 @@ extension FederationAdmin {
 
     private func checked(_ text: String) async throws -> String {
         let host: String
-        do throws(ServerName.Problem) { host = try ServerName.read(text) } catch {
+        do throws(InstanceName.Problem) { host = try InstanceName.read(text) } catch {
             throw BlogError(.invalid, "Enter the name of an instance, such as b.example.")
         }
         guard let setting = try await database.federationSetting(.linearizable)?.setting else {

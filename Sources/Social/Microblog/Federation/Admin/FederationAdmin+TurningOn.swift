@@ -109,7 +109,7 @@ extension FederationAdmin {
 
     private static func checked(accountDomain text: String, _ former: FederationSetting?) throws(BlogError) -> String {
         // The error below covers every reason why the name cannot be read.
-        guard let domain = try? ServerName.read(text), !domain.contains("@") else {
+        guard let domain = try? InstanceName.read(text), !domain.contains("@") else {
             throw BlogError(.invalid, "Enter the name of an instance, such as b.example.")
         }
         if let known = former?.site?.accountDomain, known != domain {
@@ -216,6 +216,10 @@ extension FederationAdmin {
             Phrase("The public address must begin with https:// and have no port. It is \(address).")
         case .otherAddress(let address, let expected):
             Phrase("A server has the public address \(address), but other instances know this site as \(expected).")
+        case .noRedirect(let domain, let address):
+            Phrase(
+                "Other instances cannot find your users until \(domain) redirects /.well-known/webfinger, with its query, to \(address)."
+            )
         case .outdatedServer: Phrase("A server runs an earlier version. Upgrade all servers first.")
         case .spaceInUse(let space): Phrase("Programs already use the space “\(space)”. Empty it first.")
         case .copy:

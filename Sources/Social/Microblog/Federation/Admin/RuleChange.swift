@@ -16,7 +16,7 @@ package struct RuleChange: Hashable, Sendable {
 
     /// - Parameters:
     ///   - former: the present rule, if there is one.
-    ///   - host: as `ServerName` returns it.
+    ///   - host: as `InstanceName` returns it.
     func applied(to former: HostRule?, for host: String) -> HostRule {
         var rule = former ?? HostRule(.accept, host)
         rule.host = host

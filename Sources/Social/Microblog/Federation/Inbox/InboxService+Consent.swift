@@ -22,9 +22,10 @@ extension InboxService {
     private func respond(
         _ interaction: Interaction, _ uri: String, about post: KnownPost, by name: AccountName, request: String?,
         _ transaction: inout BlogTransaction
-    ) throws -> Bool {
+    ) async throws -> Bool {
         try database.requireRichPosts()
-        let isAllowed = isAllowed(interaction, uri, about: post.id, by: name)
+        var isAllowed = isAllowed(interaction, uri, about: post.id, by: name)
+        if isAllowed { isAllowed = try await hasRoom(toApprove: uri, by: post.author, &transaction) }
         let actions: [OutboxEntry.Action] =
             interaction == .quote ? [.acceptQuote, .rejectQuote] : [.acceptReply, .rejectReply]
         var entry = OutboxEntry(actions[isAllowed ? 0 : 1], by: post.author, isByServer: true, object: post.id)
@@ -47,7 +48,8 @@ extension InboxService {
         // A response would reveal that a hidden post exists.
         guard post.isForAll || federation.mayRead(post.id, name.text),
             federation.post(uri: instrument).map({ $0.author == name.text }) ?? true,
-            try respond(interaction, instrument, about: post, by: name, request: activity.id, &transaction), let note,
+            try await respond(interaction, instrument, about: post, by: name, request: activity.id, &transaction),
+            let note,
             (interaction == .quote ? note.quote : note.inReplyTo).flatMap(federation.post(uri:))?.id == post.id,
             case .unknown = try await presence(of: note.id)
         else { return }
@@ -57,10 +59,10 @@ extension InboxService {
     /// Responds to a reply that came without a request, if the author of the local parent limits replies.
     /// - Returns: whether there is a response.
     func respond(toReply note: Note, _ parent: KnownPost?, by name: AccountName, _ transaction: inout BlogTransaction)
-        throws -> Bool
+        async throws -> Bool
     {
         guard let parent, isLimited(reply: note, to: parent) else { return false }
-        _ = try respond(.reply, note.id, about: parent, by: name, request: nil, &transaction)
+        _ = try await respond(.reply, note.id, about: parent, by: name, request: nil, &transaction)
         return true
     }
 
@@ -81,6 +83,22 @@ extension InboxService {
         let isLocal = !AccountName(quoted.author).isRemote
         return quoted.author == name.text || isLocal && isAllowed(.quote, note.id, about: quoted.id, by: name)
             ? quoted : nil
+    }
+
+    /// The steps that link a new post to the post that it quotes. A refused quote of a public local post is linked, too, so that readers learn why it is empty.
+    func steps(toLinkQuoteIn note: Note, _ post: Transaction.Field, by name: AccountName) -> [Transaction.Step] {
+        func link(_ quoted: KnownPost) -> Transaction.Step {
+            let fields: [Transaction.Field] = [
+                .value(.string("quote")), .value(.name(name)), post, .value(.id(quoted.id)),
+            ]
+            return .write(space: BlogSpaces.relations, .init(fields), lease: .forever)
+        }
+        if let quoted = quotedPost(in: note, by: name) { return [link(quoted)] }
+        // Older servers do not know the refusal, and would show the quoted post.
+        guard let quoted = note.quote.flatMap(federation.post(uri:)), database.knowsRichPosts,
+            index.read({ $0.isPublic(quoted.id) })
+        else { return [] }
+        return [Approval.step(toRefuse: post, of: quoted), link(quoted)]
     }
 
     /// Whether a stored note claims to quote a post that it does not show yet.

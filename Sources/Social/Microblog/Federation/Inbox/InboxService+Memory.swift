@@ -9,6 +9,29 @@ extension InboxService {
         let report = try await server.memory(of: [], consistency: .local)
         return report.limit == 0 || report.total < report.shared - report.shared / 8
     }
+
+    /// Whether an author's quota has room for the approval of a remote quote or reply. No instance may hold more than is
+    /// left for all others. Without room, the transaction tells the admins which instance holds most.
+    func hasRoom(toApprove uri: String, by author: String, _ transaction: inout BlogTransaction) async throws -> Bool {
+        let (template, limit) = (GrantedApproval.template(by: author), FederationLimits.approvals)
+        if try await server.count(template, in: BlogSpaces.relations, consistency: .local).count < limit / 2 {
+            return true
+        }
+        let approved = try await database.readAll(template, from: BlogSpaces.relations).compactMap {
+            $0.tuple.fields.last?.text
+        }
+        // Admins free the quota by blocking the instance that has filled it.
+        let held = Dictionary(approved.map { (RemotePerson.host(of: $0), 1) }, uniquingKeysWith: +).filter {
+            !federation.isBlocked(host: $0.key)
+        }
+        guard held[RemotePerson.host(of: uri), default: 0] >= limit - held.values.reduce(0, +), !approved.contains(uri),
+            let (host, count) = held.max(by: { ($0.value, $0.key) < ($1.value, $1.key) })
+        else { return true }
+        let record = RefusalRecord(
+            host: host, reason: RefusalReason.approvals.rawValue, count: count, latest: clock.now)
+        transaction.add(contentsOf: record.replacement)
+        return false
+    }
 }
 
 extension VerifiedActivity.Kind {

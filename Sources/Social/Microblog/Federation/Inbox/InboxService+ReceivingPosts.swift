@@ -16,7 +16,8 @@ extension InboxService {
         // Instances may send a post again after its deletion.
         case .gone: return false
         case .unknown:
-            let hasResponse = try respond(toReply: note, answered, by: AccountName(activity.person.name), &transaction)
+            let hasResponse = try await respond(
+                toReply: note, answered, by: AccountName(activity.person.name), &transaction)
             return try await self.steps(
                 toStore: note, answering: answered, by: activity.person, isFetched: false, &transaction) || hasResponse
         }

@@ -167,12 +167,7 @@ extension InboxService {
         } else if let uri {
             announce(answer: place, to: uri, &transaction)
         }
-        if let quoted = quotedPost(in: note, by: post.user) {
-            let fields: [Transaction.Field] = [
-                .value(.string("quote")), .value(.name(post.user)), place, .value(.id(quoted.id)),
-            ]
-            transaction.add(.write(space: BlogSpaces.relations, .init(fields), lease: .forever))
-        }
+        transaction.add(contentsOf: steps(toLinkQuoteIn: note, place, by: post.user))
         // False dates could make a cycle of replies. Each reply must have a higher id than its parent.
         for answer in answers.prefix(Self.answersAtOnce) where answer.id > id ?? .max {
             transaction.add(Self.link(.value(.id(answer.id)), by: answer.author, to: place, of: post.user))

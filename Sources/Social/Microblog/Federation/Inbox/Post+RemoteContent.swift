@@ -12,7 +12,8 @@ extension Post {
         var content = RemoteContent()
         (content.tags, content.quote, content.quoteApproval) = (tags, note.quote, note.quoteApproval)
         content.link = note.content.link ?? (note.quote == nil ? Self.firstLink(in: body) : nil)
-        let isPartial = files.count > details.images.count || details.poll == nil && note.poll != nil
+        let isPartial =
+            note.hasMoreTags || files.count > details.images.count || details.poll == nil && note.poll != nil
         // The text is cut first. A link then leads to the whole post.
         for bytes in [60_000, 45_000, 30_000, 15_000, 5_000, 2_000, 500, 200] {
             var shown = body.shortened(toBytes: bytes)

@@ -12,7 +12,8 @@ extension FederationMaintenance {
     /// begins again.
     func removeLeases() async throws {
         let (space, mark) = (FederationSpaces.hosts, Template(exactly: Self.leasesRemoved))
-        let lease = featureLevel() >= Self.levelWithoutLeases ? Timeout.forever : .milliseconds(FederationLimits.day)
+        let lease =
+            database.featureLevel() >= Self.levelWithoutLeases ? Timeout.forever : .milliseconds(FederationLimits.day)
         guard try await database.readAll(mark, from: space).isEmpty else {
             return
         }

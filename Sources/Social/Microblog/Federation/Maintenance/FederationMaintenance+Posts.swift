@@ -49,6 +49,11 @@ extension FederationMaintenance {
                 try await group.waitForAll()
             }
         }
+        for name in plan.usersOverQuota {
+            await log.attempt(to: "tell a user of a full quota") {
+                try await database.tell(name, .overQuota(month: now / (30 * FederationLimits.day)))
+            }
+        }
         guard plan.keepsMore else { return }
         try await database.commit(
             BlogTransaction([.takeIfAny(space: space, .init(record)), .write([.string("swept"), .id(now)], to: space)]))
@@ -85,11 +90,7 @@ extension FederationMaintenance {
             let known = try await database.readAll(template, from: space).compactMap { RefusalRecord($0.tuple.fields) }
             guard known.first?.count != count else { continue }
             let record = RefusalRecord(host: holder, reason: reason, count: count, latest: now)
-            let lease = Timeout.milliseconds(FederationLimits.outboxMilliseconds)
-            try await database.commit(
-                BlogTransaction([
-                    .takeIfAny(space: space, .init(template)), .write(record.fields, to: space, lease: lease),
-                ]))
+            try await database.commit(BlogTransaction(record.replacement))
             log.record(
                 Failure(.limitReached, "a quota is full: see `starling admin federation refused`"),
                 failingTo: "keep remote posts for good")

@@ -7,7 +7,6 @@ struct FederationMaintenance: BlogService {
     let database: BlogDatabase
     let federation: FederationService
     let federationAdmin: FederationAdmin
-    let featureLevel: @Sendable () -> UInt32
 
     /// Runs until the task is cancelled: makes the key and names the cluster after federation was turned on, rejects
     /// remote followers after it was turned off, and keeps the numbers of remote actors, remote posts and seen

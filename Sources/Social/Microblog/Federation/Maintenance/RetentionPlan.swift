@@ -70,6 +70,8 @@ struct RetentionPlan: Sendable {
     private(set) var overQuota: [String: Int] = [:]
     /// The bytes that stay for good, by the same holders.
     private(set) var held: [String: Int] = [:]
+    /// The users who chose a post that will expire.
+    private(set) var usersOverQuota: Set<AccountName> = []
 
     /// - Parameters:
     ///   - posts: all remote posts, in the order of their ids.
@@ -124,6 +126,7 @@ struct RetentionPlan: Sendable {
                 if swept < post.end, post.end <= now { keepsMore = true }
             } else if let holder {
                 overQuota[holder, default: 0] += 1
+                usersOverQuota.formUnion(post.choosers)
             }
             return !isKept
         }

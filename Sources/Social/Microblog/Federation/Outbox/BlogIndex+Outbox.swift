@@ -97,7 +97,9 @@ extension BlogIndex.State {
         case .post(let post, let written, let quoted):
             var request = makeEntry(.requestQuote)
             request.post = quoted?.rawValue ?? 0
-            let entries = [makeEntry(.post)] + (federation.posts[request.post] == nil ? [] : [request])
+            // An instance whose posts have no rule for quotes does not know the request. GoToSocial responds to it with 500.
+            let asks = federation.posts[request.post] != nil && details(of: request.post)?.quoteRule != nil
+            let entries = [makeEntry(.post)] + (asks ? [request] : [])
             return mayLeave(post) ? entries.map { $0.step(object: written.id) } : []
         case .vote(let post, let options):
             return (federation.posts[post.rawValue] == nil ? [] : options).map { option in
@@ -188,6 +190,8 @@ extension BlogDatabase {
     /// The steps that write the outbox entries for a transaction. There are none unless federation is on.
     func outboxSteps(for transaction: BlogTransaction) async throws(Failure) -> [Transaction.Step] {
         guard let action = transaction.action, action != .nothing, try await isFederated() else { return [] }
+        // Older servers cannot send pins. Other instances still find them in the user's collection.
+        if case .pin = action, !knowsRichPosts { return [] }
         let isByServer = transaction.credential == .user(BlogSpaces.server)
         return index.read { $0.outboxSteps(for: action, by: transaction.user, isByServer: isByServer) }
     }

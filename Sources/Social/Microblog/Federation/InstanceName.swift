@@ -1,7 +1,7 @@
 import Foundation
 
 /// Reads the name of an instance, or of a person there, as people type, paste and share it.
-enum ServerName {
+enum InstanceName {
     enum Problem: Error {
         /// Letters were replaced, as in `ex***le.com`.
         case hidden

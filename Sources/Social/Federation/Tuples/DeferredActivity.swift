@@ -1,0 +1,52 @@
+import TupleSpace
+
+/// An accepted activity whose post could not be fetched from a third instance yet: `("deferred", sender's host, digest, map)` in
+/// `FederationSpaces.hosts`. It has only ids, so a post that is deleted meanwhile leaves no text behind.
+package struct DeferredActivity: Equatable, Sendable {
+    package var digest: [UInt8]
+    /// The ids of the actor whose signature was verified, and of the post.
+    package var signer: String
+    package var object: String
+    /// These members of the activity are empty if a relay has offered the post.
+    var type = ""
+    var id = ""
+    var actor = ""
+    var isClosed = false
+    package var retries = 0
+    /// The time of the last attempt, in milliseconds since 1970.
+    package var tried: UInt64
+
+    package init(digest: [UInt8], signer: String, object: String, tried: UInt64) {
+        (self.digest, self.signer, self.object, self.tried) = (digest, signer, object, tried)
+    }
+
+    package init?(_ fields: [Value]) {
+        guard fields.count == 4, case .bytes(let digest) = fields[2] else { return nil }
+        let map = fields[3].entries
+        guard let signer = map["signer"]?.text, let object = map["object"]?.text, let tried = map["tried"]?.id else {
+            return nil
+        }
+        self.init(digest: digest, signer: signer, object: object, tried: tried)
+        (type, id, actor) = (map["type"]?.text ?? "", map["id"]?.text ?? "", map["actor"]?.text ?? "")
+        (isClosed, retries) = (map["closed"] != nil, Int(map["retries"]?.id ?? 0))
+    }
+
+    package var isRelayed: Bool { type.isEmpty }
+    package var sender: String { RemotePerson.host(of: signer) }
+
+    package var fields: [Value] {
+        let map = Value.map([
+            "signer": .string(signer), "object": .string(object), "type": .written(type), "id": .written(id),
+            "actor": .written(actor),
+            "closed": isClosed ? .bool(true) : nil, "retries": .int(Int64(retries)), "tried": .id(tried),
+        ])
+        return [.string("deferred"), .string(sender), .bytes(digest), map]
+    }
+
+    /// Finds this activity after any number of retries.
+    package var template: Template { Template(fields.dropLast().map { .literal($0) } + [.any]) }
+
+    package static func template(from sender: String? = nil) -> Template {
+        Template([.literal(.string("deferred")), sender.map { .literal(.string($0)) } ?? .any, .any, .any])
+    }
+}
