@@ -106,8 +106,8 @@ package struct MastodonAPI: Sendable {
         /// Responds with JSON. Clients expect this of every route, also of `DELETE`.
         func respond(_ json: JSON, _ headers: HTTPFields = [:]) -> Response {
             var response = Response.json(json)
-            response.headers.append(contentsOf: headers)
-            if let left = context.caller.allowance { response.headers.append(contentsOf: left.headers) }
+            if !headers.isEmpty { response.headers.append(contentsOf: headers) }
+            context.caller.allowance?.add(to: &response.headers)
             return response
         }
 
@@ -261,7 +261,7 @@ package struct MastodonAPI: Sendable {
         // A client that names a consistency wants the current state, and not a cached response.
         let isCurrent = call.parameters["consistency"] != nil
         // The address does not have the parameters in a body.
-        guard context.mediaType != "application/json" || call.parameters.values.count == context.query.count else {
+        guard call.parameters.values.count == context.query.count || !context.hasJSONBody else {
             return try await answer(call) { nil }
         }
         let known = { isCurrent ? nil : cache.answer(at: address, revision: revision) }
@@ -275,7 +275,7 @@ package struct MastodonAPI: Sendable {
                 cache.keep(response, at: address, revision: revision)
             }
         }
-        if let left { response.headers.append(contentsOf: left.headers) }
+        left?.add(to: &response.headers)
         return response
     }
 

@@ -52,6 +52,7 @@ extension BlogIndex.State {
                 return federation.person(id: mention.id).flatMap { federation.account(of: AccountName($0.name)) }
             }
         }
+        guard post.message.utf8.contains(UInt8(ascii: "@")) else { return [] }
         let isClosed = post.visibility.isClosed && post.limited?.remote == nil && !post.isBackfilled
         let audience = isClosed ? post.limited?.audience.compactMap { federation.account(named: $0) } : nil
         var (keys, found) = (Set<String>(), [Account]())

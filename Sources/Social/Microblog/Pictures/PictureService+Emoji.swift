@@ -71,10 +71,10 @@ extension CustomEmoji {
 }
 
 extension BlogIndex.State {
-    fileprivate func localEmoji(in texts: @autoclosure () -> [String]) -> [CustomEmoji] {
+    fileprivate func localEmoji(in texts: [String]) -> [CustomEmoji] {
         guard !media.emoji.isEmpty else { return [] }
         let codes = Set(
-            texts().filter { $0.utf8.count <= 2 * PostRules.messageBytes }.flatMap(CustomEmoji.codes).map(String.init))
+            texts.filter { $0.utf8.count <= 2 * PostRules.messageBytes }.flatMap(CustomEmoji.codes).map(String.init))
         return codes.compactMap { code in media.emoji[code].map { CustomEmoji(code, picture: $0) } }.sorted {
             $0.code < $1.code
         }
@@ -83,13 +83,14 @@ extension BlogIndex.State {
     /// The emoji of a post, and those in the name of a local author.
     func emoji(in post: Post, _ details: PostDetails) -> [CustomEmoji] {
         guard post.limited?.remote != nil else {
+            if media.emoji.isEmpty { return [] }
             return localEmoji(in: [post.message, details.warning, author(post.user).displayName ?? ""])
         }
         guard let emoji = details.remote?.tags.emoji, !emoji.isEmpty, let secret = settings.secret,
             !federation.refusesPictures(of: post.user)
         else { return [] }
-        return emoji.map {
-            CustomEmoji($0.code, url: ProxiedPicture($0.url, of: post.id.rawValue).path(secret: secret))
+        return emoji.map { [id = post.id.rawValue] in
+            CustomEmoji($0.code, url: ProxiedPicture($0.url, of: id).path(secret: secret))
         }
     }
 }

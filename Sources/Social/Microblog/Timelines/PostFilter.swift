@@ -189,7 +189,7 @@ extension Status {
 
     /// The reader's first filter that takes this action on the post in this place.
     package func filter(_ action: PostFilter.Action, in place: PostFilter.Place) -> PostFilter? {
-        original.post.filters.first { $0.filter.action == action && $0.filter.places.contains(place) }?.filter
+        filters.first { $0.filter.action == action && $0.filter.places.contains(place) }?.filter
     }
 
     /// The same post with those of the reader's filters that match it.

@@ -23,6 +23,21 @@ package struct Status: Equatable, Sendable, Identifiable {
         }
     }
 
+    /// These two are read for each post of a timeline. `original` would copy the post and its author.
+    var quote: Quote? {
+        switch content {
+        case .post(let post): post.quote
+        case .boost(let status): status.quote
+        }
+    }
+
+    var filters: [FilterMatch] {
+        switch content {
+        case .post(let post): post.filters
+        case .boost(let status): status.filters
+        }
+    }
+
     /// The same post or boost with a changed content of the post.
     package func changed(_ body: (inout PostContent) -> Void) -> Status {
         var status = self

@@ -41,7 +41,7 @@ extension TimelineService {
 
     /// Adds the quoted posts that the reader may see. Their own quotes are not followed, so a chain or circle of quotes costs nothing.
     func withQuotes(_ statuses: [Status], for reader: AccountName?) async throws -> [Status] {
-        let quotes = statuses.compactMap(\.original.post.quote)
+        let quotes = statuses.compactMap(\.quote)
         guard !quotes.isEmpty else { return statuses }
         let readable = Set(quotes.filter(\.isReadable).map(\.post))
         let found = readable.isEmpty ? [] : try await posts(Array(readable), for: reader)

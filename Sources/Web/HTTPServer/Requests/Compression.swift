@@ -17,7 +17,7 @@ enum Compression {
     ]
 
     private static func isPackable(_ response: Response) -> Bool {
-        guard !response.headers.contains(.contentEncoding), let type = response.headers[.contentType] else {
+        guard !response.headers.contains(.contentEncoding), let type = response.headers.single(.contentType) else {
             return false
         }
         return types.contains { type.hasPrefix($0) }

@@ -79,7 +79,7 @@ package struct GatewayResponder: Sendable {
             response.headers[.starlingPosition] =
                 positions.value(atLeast: request.headers[.starlingPosition]).description
         }
-        if let sharing { response.headers.append(contentsOf: sharing) }
+        if let sharing { response.headers.add(sharing) }
         if match.options.otherSites == .all || !isForPrograms { response = try await packed(response, context) }
         if origin.demandsTLS { response.headers[.strictTransportSecurity] = "max-age=31536000" }
         response.headers[.contentTypeOptions] = "nosniff"

@@ -70,6 +70,12 @@ package struct RequestContext: Sendable {
         }
     }
 
+    /// Some apps name this type in all their requests, also in those without a body.
+    package var hasJSONBody: Bool {
+        (request.headers.contains(.contentLength) || request.headers.contains(.transferEncoding))
+            && mediaType == "application/json"
+    }
+
     /// Lets the client send its body. Call this before you read the body.
     /// - Throws: 413 if the client announces more than `limit` bytes, so that it need not send them in vain.
     package func letBodyCome(upTo limit: Int) async throws(APIError) {

@@ -60,11 +60,12 @@ package final class RequestLimits: Sendable {
             return Allowance(limit: limit, remaining: limit, resets: MachineClock.wallMilliseconds + seconds * 1_000)
         }
 
-        package var headers: HTTPFields {
-            [
-                .rateLimit: String(limit), .rateRemaining: String(remaining),
-                .rateReset: Timestamp.precise(milliseconds: resets),
-            ]
+        package func add(to headers: inout HTTPFields) {
+            headers.add([
+                HTTPField(name: .rateLimit, value: String(limit)),
+                HTTPField(name: .rateRemaining, value: String(remaining)),
+                HTTPField(name: .rateReset, value: Timestamp.precise(milliseconds: resets)),
+            ])
         }
     }
 
@@ -150,7 +151,8 @@ package final class RequestLimits: Sendable {
             kind.isOfPasswords
             ? "That was wrong too often: \(left.limit) times in \(during) minutes."
             : "You can do this \(left.limit) times in \(during) minutes."
-        var headers = left.headers
+        var headers = HTTPFields()
+        left.add(to: &headers)
         headers[.retryAfter] = String(seconds)
         return APIError(.tooManyRequests, "too-many", "\(what) \(when)", headers: headers)
     }

@@ -1,3 +1,4 @@
+import Glibc
 import HTTPTypes
 import HummingbirdCore
 import WebBasics
@@ -148,8 +149,7 @@ package struct Routes: Sendable {
 
     /// The same path without repeated slashes.
     static func withSingleSlashes(_ path: String) -> String {
-        let slash = UInt8(ascii: "/")
-        guard zip(path.utf8, path.utf8.dropFirst()).contains(where: { $0 == slash && $1 == slash }) else { return path }
+        guard path.withCString({ strstr($0, "//") != nil }) else { return path }
         return path.reduce(into: "") { text, next in
             if next != "/" || text.last != "/" { text.append(next) }
         }

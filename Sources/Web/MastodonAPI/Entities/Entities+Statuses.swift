@@ -14,15 +14,30 @@ extension Entities {
         let (id, author, post) = status.original
         var source = EntityCache.PostSource(
             id: status.id, post: id, author: author.name, content: post.common, isAnswer: post.parent != nil)
-        if status.isPlain { source.view = .init(post) }
+        if id == status.id, post.isPlain { source.view = .init(post) }
         let written = kept.posts.text(about: status.id.rawValue, at: origin, in: source.view, of: source) {
-            let common = common(source)
-                .adding(Self.replyPolicy(post.details.replyPolicy))
-            return (source.view.map { common.adding(marks($0)).adding(Self.plain) } ?? common).writtenMembers
+            let parts =
+                [common(source), Self.replyPolicy(post.details.replyPolicy)]
+                + (source.view.map { [marks($0), Self.plain] } ?? [])
+            return Self.members(of: parts)
         }
         let entity = JSON.object([.init(written: written), .init("account", account(status.account))])
         guard source.view == nil else { return entity }
         return entity.adding(marks(.init(post))).adding(special(status, isQuoted: isQuoted))
+    }
+
+    /// The members of several objects as one text. Joining the objects first would copy each member.
+    private static func members(of objects: [JSON]) -> [UInt8] {
+        var text: [UInt8] = []
+        text.reserveCapacity(2_048)
+        for case .object(let members) in objects where !members.isEmpty {
+            let start = text.count
+            JSON.object(members).write(into: &text)
+            // A comma replaces the braces.
+            text[start] = UInt8(ascii: ",")
+            text.removeLast()
+        }
+        return Array(text.dropFirst())
     }
 
     /// The part of a post's entity that is the same for everybody who can read the post.
@@ -85,10 +100,11 @@ extension Entities {
         ]
     }
 
-    /// The members of `special` for posts that have none of these: see `Status.isPlain`.
-    private static let plain: JSON = [
-        "media_attachments": [], "poll": nil, "reblog": nil, "quote": nil, "filtered": [],
-    ]
+    /// The members of `special` for posts that have none of these: see `PostContent.isPlain`.
+    private static let plain = JSON.object([
+        .init(
+            written: members(of: [["media_attachments": [], "poll": nil, "reblog": nil, "quote": nil, "filtered": []]]))
+    ])
 
     /// The part that depends on the time, because polls end, and on the reader in many ways.
     private func special(_ status: Status, isQuoted: Bool) -> JSON {
@@ -158,10 +174,9 @@ extension Entities {
     }
 }
 
-extension Status {
+extension PostContent {
     /// Whether this is a post without pictures, a poll, a quote and filters that match it.
     fileprivate var isPlain: Bool {
-        guard case .post(let post) = content else { return false }
-        return post.details.images.isEmpty && post.poll == nil && post.quote == nil && post.filters.isEmpty
+        details.images.isEmpty && poll == nil && quote == nil && filters.isEmpty
     }
 }

@@ -7,9 +7,12 @@ import Synchronization
 /// The class is in the same module as its sources. The compiler could not specialize it for them across modules, and half of its time went into
 /// looking up their types.
 final class TextCache<Source: Equatable & Sendable>: Sendable {
-    private struct Entry {
-        var source: Source
-        var text: [UInt8]
+    /// It is a class because sources are large. Lookups and growing tables would copy them.
+    private final class Entry: Sendable {
+        let source: Source
+        let text: [UInt8]
+
+        init(source: Source, text: [UInt8]) { (self.source, self.text) = (source, text) }
     }
 
     /// If the texts need too much memory, the half that nobody used for the longest time is dropped.

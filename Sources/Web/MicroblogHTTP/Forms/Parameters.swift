@@ -27,7 +27,8 @@ package struct Parameters: Sendable {
         -> Parameters
     {
         // Some apps send the parameters of a GET request as JSON.
-        guard ![.get, .head].contains(context.request.method) || context.mediaType == "application/json" else {
+        let method = context.request.method
+        guard method != .get && method != .head || context.hasJSONBody else {
             return Parameters(context.query)
         }
         return try Parameters(context, body: try await context.body(upTo: limit))
