@@ -86,7 +86,7 @@ def use(package: Path, root: CleanRoot) -> None:
     # Use the machine's network, because the dependencies come from Debian.
     apt = ("apt-get", "install", "-y", "--no-install-recommends")
     root.must("apt-get update", "apt-get", "update", online=True)
-    root.must("installing systemd", *apt, "iproute2", "systemd", online=True)
+    root.must("installing systemd", *apt, "curl", "iproute2", "systemd", online=True)
     said = root.must("installing", *apt, f"/tmp/{package.name}", online=True)
     print("installed:", root.must("starling version", "starling", "version").strip(), flush=True)
     print(*re.findall(r"\d+ newly installed|[\d.,]+ .B of additional disk space", said), sep=", ", flush=True)
@@ -94,6 +94,7 @@ def use(package: Path, root: CleanRoot) -> None:
     root.must("a server", "sh", "-c", STORY)
     print("a server ran there as the user starling, took a post, showed it, and ended in order", flush=True)
     check_first_steps.check(root)
+    root.must("installing ffmpeg, which the package recommends", *apt, "ffmpeg", online=True)
     run_under_systemd(root)
     root.must("removing", "dpkg", "--purge", "starling")
     places = ("usr/bin/starling", "usr/lib/starling", "lib/systemd/system/starling@.service")

@@ -43,6 +43,16 @@ systemctl kill -s STOP starling@s
 until_is starling@s NRestarts 2
 until_is starling@s ActiveState active
 echo "paused, it was found hanging, and started again"
+echo 'wet paper boats 77' | starling admin user create ada --role admin --operator-file /etc/starling/plan/operator.json > /dev/null
+site=http://127.0.0.1:7480
+token=$(curl -sS -d name=ada -d 'password=wet paper boats 77' $site/api/starling/keys | sed -E 's/.*"(key|token|access_token)":"([^"]+)".*/\2/')
+ffmpeg -nostdin -v error -f lavfi -i testsrc2=d=1 -f lavfi -i sine=d=1 -pix_fmt yuv420p10le -color_trc arib-std-b67 /tmp/hdr.mov
+ffmpeg -nostdin -v error -f lavfi -i testsrc2=d=1 -f lavfi -i sine=d=1 /tmp/playable.mov
+for video in hdr playable; do
+    reply=$(curl -sS -H "Authorization: Bearer $token" -F "file=@/tmp/$video.mov" $site/api/v1/media)
+    echo "$reply" | grep -q '"type":"video","url":"http' || fail "the $video video was not processed: $reply"
+done
+echo "ffmpeg converted a video in its sandbox"
 systemctl stop starling@s
 [ "$(state starling@s Result)" = success ] || fail "starling@s did not end in order"
 echo "it ended in order"

@@ -32,6 +32,7 @@ import storage
 import storage_options
 import timelines
 import tuplespace
+import video
 import waiting
 import work_queue
 from failure import Failure, Misuse
@@ -129,6 +130,7 @@ MODES: dict[str, tuple[Parse, Run]] = {
     "idle": (idle.parse, idle.run),
     "profiles": (profiles.parse, profiles.run),
     "pictures": (pictures.parse, pictures.run),
+    "video": (video.parse, video.run),
     "waiting": (waiting.parse, waiting.run),
     "delayed": (delayed.parse, delayed.run),
     "queue": (work_queue.parse, run_matrix),

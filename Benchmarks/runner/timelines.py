@@ -8,6 +8,7 @@ import statistics
 import sys
 import urllib.request
 from collections.abc import Sequence
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import bars
@@ -47,6 +48,7 @@ def parse(arguments: Sequence[str]) -> argparse.Namespace:
     add = parser.add_argument
     add("--before", metavar="PATH", help="the program that is compared with")
     add("--bare", action="store_true", help="compare with the bare handler of Benchmarks/bare-http")
+    add("--together", action="store_true", help="load all programs at the same time: lower rates, but steadier ratios on a noisy machine")
     add("--connections", type=positive(int), default=64, help="clients at once (64)")
     add("--seconds", type=positive(int), default=3, help="how long a run lasts (3)")
     add("--repeats", type=positive(int), default=5, help="repetitions, the programs in turn (5)")
@@ -126,8 +128,11 @@ def run(options: argparse.Namespace, processes: Processes, work: Path, say: Say)
     # Posts come last: the more there are, the longer some answers take.
     for what, measured in rates.items():
         for repeat in range(options.repeats):
-            for name in list(measured) if repeat % 2 else reversed(list(measured)):
-                measured[name].append(asked[name].rate(what, options, processes))
+            names = list(measured) if repeat % 2 else list(reversed(measured))
+            with ThreadPoolExecutor(len(names) if options.together else 1) as pool:
+                runs = {name: pool.submit(asked[name].rate, what, options, processes) for name in names}
+            for name, done in runs.items():
+                measured[name].append(done.result())
         say(f"{what:16} " + ", ".join(f"{name} {statistics.median(values):,.0f}" for name, values in measured.items()) + " a second")
     page: Page = {
         "title": "Timelines and posts",

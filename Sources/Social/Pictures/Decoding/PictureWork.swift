@@ -58,7 +58,7 @@ struct PictureWork {
     }
 
     private func result() throws(PictureError) -> ProcessedPicture {
-        if request.use != .post { return try portrait() }
+        if request.use != .post { return try profilePicture() }
         let (image, version) = try request.keepsFile || isAnimated ? (nil, nil) : full()
         if isAnimated, !request.keepsFile { try checkAnimation() }
         let (smallWidth, smallHeight) = size(within: ProcessedPicture.smallArea)
@@ -131,7 +131,7 @@ struct PictureWork {
     }
 
     /// An avatar or header, cropped to the shape in which it is shown. It never moves.
-    private func portrait() throws(PictureError) -> ProcessedPicture {
+    private func profilePicture() throws(PictureError) -> ProcessedPicture {
         let (width, height) = request.use.size(from: self.width, self.height)
         let image = try thumbnail(width: width, height: height, fills: true)
         var version = try packed(image)
