@@ -16,6 +16,11 @@ struct BrowserTests {
         }
     }
 
+    @Test("a reader opens posts by click and key, answers notifications in place, and reaches every menu")
+    func reading() async throws {
+        try await run("reading.py", servers: 1) { _ in [] }
+    }
+
     @Test("an admin, a phone user, a screen-reader user and a heavy reader do what they came for", .thorough)
     func people() async throws {
         // Look at them in `.build/people/index.html`.

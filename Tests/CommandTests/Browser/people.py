@@ -154,7 +154,7 @@ def talk(paula, anna, album):
     expect(paula.locator("#message")).to_be_focused()
     paula.locator("#message").fill("Can I bring my brother?")
     paula.get_by_role("button", name="Send", exact=True).click()
-    expect(paula.get_by_text("Only you and these people can read this:")).to_be_visible()
+    expect(paula.get_by_text("A private conversation with:")).to_be_visible()
     expect(anna.locator("#mail .badge")).to_have_text("1")
     anna.goto(f"{HERE}/messages")
     anna.get_by_role("link", name="Can I bring my brother?").click()

@@ -137,7 +137,9 @@ struct PreviewTests {
             let (known, unknown) = (try await answer(link), try await answer("http://news.example/other"))
             #expect(known.status == 404 && known.body == unknown.body)
             #expect(try await alice.client.get("/api/v1/trends/links").body == "[]\n")
+            #expect(try await !alice.client.get("/explore/links").body.contains(link))
             let open = try await post("Look: \(link)", by: app)
+            #expect(try await alice.client.get("/explore/links").body.contains("class=\"preview\" href=\"\(link)\""))
             #expect(try await answer(link).body.contains(#""id":"\#(open)""#))
         }
     }

@@ -63,7 +63,7 @@ struct MessagePageTests {
                 "yes", to: "alice", by: bob, [("answers", String(answers)), ("visibility", "public")])
             #expect(try place(answer).conversation == path)
             let exchange = try await alice.get(sent.conversation).body
-            #expect(exchange.contains(">yes</p>") && exchange.contains("Only you and these people can read this:"))
+            #expect(exchange.contains(">yes</p>") && exchange.contains("A private conversation with:"))
             let plain = [("message", "no"), ("answers", String(answers)), ("token", try await bob.token())]
             #expect(try await bob.send("/posts", plain + [("visibility", "public")]).status == 303)
             #expect(try await !carol.get("/@bob/with_replies").body.contains("id=\"post-"))

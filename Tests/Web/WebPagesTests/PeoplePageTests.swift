@@ -249,17 +249,17 @@ struct PeoplePageTests {
             let place = try #require(reply.headers["location"])
             #expect(reply.status == 303 && place.hasPrefix("/posts/\(id)#post-"))
             let thread = try await bob.get("/posts/\(id)").body
-            #expect(thread.contains("class=\"answer deep-1\"") && thread.contains("Hello &lt;there&gt;"))
+            #expect(thread.contains("class=\"branch\"") && thread.contains("Hello &lt;there&gt;"))
             #expect(thread.contains("Reply</span> <span class=\"count\">1</span>"))
             let news = try await bob.get("/notifications").body
-            #expect(news.contains("replied:") && news.contains("<bdi>Hello yourself</bdi>"))
+            #expect(news.contains("Replying to") && news.contains(">Hello yourself</p>"))
             for _ in 0..<2 {
                 let cleared = try await bob.send("/notifications/clear", [("token", try await bob.token())])
                 #expect(try await bob.get("/notifications").body.contains("Nothing yet."))
                 let former = try #require(cleared.body.firstMatch(of: #/name="former" value="(\d+)"/#)?.1)
                 _ = try await bob.send(
                     "/notifications/clear", [("former", String(former)), ("token", try await bob.token())])
-                #expect(try await bob.get("/notifications").body.contains("<bdi>Hello yourself</bdi>"))
+                #expect(try await bob.get("/notifications").body.contains(">Hello yourself</p>"))
             }
             // The parent was deleted while they wrote.
             let lost = try await post("to nobody", by: alice, answers: "7")

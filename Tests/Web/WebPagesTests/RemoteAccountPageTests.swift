@@ -1,6 +1,7 @@
 #if TLS
 import Federation
 import HTTPServer
+import Synchronization
 import TestReceiver
 import Testing
 import TupleJSON
@@ -64,6 +65,28 @@ struct RemoteAccountPageTests {
             #expect(!reply.body.contains("Nothing here has all these words"))
             let known = try await site.ada.get(search("zoe")).body
             #expect(known.contains("Nothing here has all these words") && known.contains("such as @bea@b.example"))
+        }
+    }
+
+    @Test("the page of a renamed user has the new handle in its address")
+    func renamed() async throws {
+        let id = TestPeer.id(of: "bea")
+        let isRenamed = Mutex(false)
+        let actor = try JSONText.parse(
+            TestPeer.person("bea", at: "b.example", key: "PEM").text.replacing("\"bea\"", with: "\"bee\""))
+        let link: JSON = ["rel": "self", "type": "application/activity+json", "href": .string(id)]
+        let peer = try await TestPeer.start { request, _ in
+            if request.target.contains("acct:bee@") {
+                return TestPeer.json(["subject": "acct:bee@b.example", "links": [link]], type: "application/jrd+json")
+            }
+            return request.target == "/users/bea" && isRenamed.withLock { $0 } ? TestPeer.json(actor) : nil
+        }
+        try await FederatedSite.use(peer) { site in
+            try await peer.follow("ada", site.client)
+            isRenamed.withLock { $0 = true }
+            #expect(try await peer.send("Update", actor, to: site.client).status == 202)
+            let tab = "href=\"/@bee%40b.example/media\""
+            #expect(try await site.ada.wait(for: tab, at: "/@bee%40b.example").contains(tab))
         }
     }
 

@@ -56,20 +56,23 @@ struct ThreadPageTests {
         }
     }
 
-    @Test("has branches that can be folded, and says who replies to whom where the indentation ends")
+    @Test("indents and folds only where it branches, and says who replies to whom where the indentation ends")
     func branches() async throws {
         try await withServer { client in
             let alice = TestBrowser(client, "alice")
             try await alice.setUp()
             let ids = try await thread(
                 try await alice.application(),
-                [("root", nil), ("a", 0), ("a1", 1), ("a2", 1), ("b", 0), ("b1", 4)] + (5..<10).map { ("deep", $0) })
+                [("root", nil), ("a", 0), ("a1", 1), ("a2", 1), ("b", 0), ("b1", 4)]
+                    + [5, 6, 6, 8, 8, 10, 10, 12, 12].map { ("deep", $0) })
             let page = try await client.get("/@alice/\(ids[0])").body
             let folds = page.matches(of: #/<details open><summary class="quiet">(\d) replies</#).map(\.1)
-            #expect(folds == ["2", "6", "5", "4", "3"])
+            #expect(folds == ["2", "8", "6", "4"])
             #expect(page.ranges(of: "<ol>").count == page.ranges(of: "</ol>").count - 1)
-            #expect(page.ranges(of: "<li class=\"answer deep-").count == ids.count - 1)
-            for (place, isUnseen) in [(5, true), (7, true), (8, false), (10, false)] {
+            #expect(Club.posts(on: page) == ids)
+            // The two single replies stay in the item of their parent.
+            #expect(page.ranges(of: "</article><article").count == 2)
+            for (place, isUnseen) in [(5, true), (7, true), (12, true), (13, false), (14, false)] {
                 let article = try #require(part(of: page, from: "id=\"post-\(ids[place])\"", to: "</article>"))
                 #expect(article.contains("Replying to") && article.contains("contexts unseen") == isUnseen, "\(place)")
             }
@@ -117,7 +120,7 @@ struct ThreadPageTests {
             let answer = try #require(
                 alice.ledTo.wholeMatch(of: try Regex("/@alice/\(id)#post-(\\d+)", as: (Substring, Substring).self)))
             let own = try await alice.get("/@alice/\(answer.1)").body
-            let above = part(of: own, from: "class=\"above answered\"", to: "post main")
+            let above = part(of: own, from: "class=\"above parent\"", to: "post main")
             #expect(above?.contains(">hello</p>") == true)
         }
     }

@@ -1,0 +1,129 @@
+"""Daily reading at one server: reading.py SECRET ADDRESS"""
+
+import sys
+from pathlib import Path
+
+import requests
+from playwright.sync_api import expect, sync_playwright
+
+from browsing import PASSWORD, app_of, check_access, invite, launch, open_menu, post, set_up
+
+SECRET, HERE = sys.argv[1:3]
+SAMPLES = Path(__file__).parents[3] / "Sources/Social/WebResources/Sample"
+PHONE, DESKTOP = {"width": 360, "height": 700}, {"width": 1280, "height": 700}
+
+
+def open_by_click(page, bob):
+    written = post(bob, HERE, "Selectable words")
+    page.goto(f"{HERE}/")
+    words, start = page.get_by_text("Selectable words"), {"x": 10, "y": 10}
+    words.dblclick(position=start)
+    page.wait_for_timeout(600)
+    assert page.evaluate("getSelection().toString().trim()") == "Selectable"
+    # The first click only ends the selection.
+    words.click()
+    page.wait_for_timeout(600)
+    assert page.url == f"{HERE}/"
+    words.click()
+    expect(page).to_have_url(written["url"])
+
+
+def use_keys(page, bob):
+    written = post(bob, HERE, "The gardener did it", spoiler_text="The ending")
+    for key in ("Enter", "o"):
+        page.goto(f"{HERE}/")
+        page.keyboard.type("jx")
+        expect(page.get_by_text("The gardener did it")).to_be_visible()
+        page.keyboard.press(key)
+        page.wait_for_url(written["url"])
+    page.keyboard.press("/")
+    expect(page.get_by_role("searchbox")).to_be_focused()
+    page.goto(f"{HERE}/home")
+    page.keyboard.type("/selectable\n")
+    expect(page).to_have_url(f"{HERE}/search?q=selectable")
+
+
+def answer_in_place(page, bob, question):
+    asked = post(bob, HERE, f"@alice {question}")
+    post(bob, HERE, "@alice Something else")
+    page.goto(f"{HERE}/notifications/mentions")
+    mention = page.locator("article", has_text=question)
+    mention.get_by_role("button", name="Like").click()
+    expect(mention.get_by_role("button", name="Like 1", pressed=True)).to_be_visible()
+    # The form moves from one post to another.
+    for article in (page.locator("article").first, mention):
+        article.get_by_role("link", name="Reply").click()
+        expect(article.locator("..").locator("#message")).to_be_visible()
+        page.wait_for_load_state()
+    page.locator("#message").fill("Yes, please")
+    page.get_by_role("button", name="Post", exact=True).click()
+    expect(mention.get_by_role("link", name="Reply 1")).to_be_visible()
+    assert page.url.startswith(f"{HERE}/notifications/mentions"), page.url
+    assert "Yes, please" in bob.get(f"{HERE}/api/v1/statuses/{asked['id']}/context").text
+
+
+def look_at_pictures(page, bob):
+    def upload(name):
+        file = (f"{name}.jpg", (SAMPLES / f"{name}.jpg").read_bytes(), "image/jpeg")
+        return bob.post(f"{HERE}/api/v1/media", files={"file": file}, data={"description": f"The {name}"}).json()["id"]
+
+    page.goto(post(bob, HERE, "Two pictures", media_ids=[upload("cat"), upload("moon")])["url"])
+    page.get_by_alt_text("The cat").click()
+    page.keyboard.press("ArrowRight")
+    expect(page.locator("dialog [aria-live]")).to_have_text("Picture 2 of 2: The moon")
+
+
+def watch_an_animation(page):
+    """A canvas stands in for the video's file."""
+    add = """() => {
+        const video = Object.assign(document.createElement("video"), { className: "gifv" });
+        video.srcObject = document.createElement("canvas").captureStream();
+        document.querySelector("h1").after(video);
+    }"""
+    for motion in ("reduce", "no-preference"):
+        page.emulate_media(reduced_motion=motion)
+        page.goto(f"{HERE}/")
+        page.evaluate(add)
+        page.wait_for_timeout(300)
+        expect(page.locator("video")).to_have_js_property("paused", motion == "reduce")
+    page.locator("footer").scroll_into_view_if_needed()
+    expect(page.locator("video")).to_have_js_property("paused", True)
+
+
+def reach_everything(page):
+    for size in (DESKTOP, PHONE):
+        page.set_viewport_size(size)
+        page.goto(f"{HERE}/")
+        open_menu(page, "Selectable words")
+        expect(page.get_by_role("link", name="Report @bob")).to_be_in_viewport(ratio=0.9)
+        page.goto(f"{HERE}/account")
+        if size == PHONE:
+            page.get_by_text("All settings").click()
+        page.locator(".sections").get_by_text("Filters").click()
+        expect(page.get_by_role("heading", level=1)).to_have_text("Filters")
+    expect(page.locator(".bar span")).to_have_text(["Home", "Everyone", "New post", "Notifications", "Messages"])
+    page.emulate_media(color_scheme="dark")
+    for path in ("/notifications", "/directory"):
+        page.goto(HERE + path)
+        check_access(page, path)
+    # axe does not check placeholders.
+    colour = page.locator("#q").evaluate("(field) => getComputedStyle(field, '::placeholder').color")
+    expect(page.locator(".quiet").first).to_have_css("color", colour)
+
+
+with sync_playwright() as playwright:
+    browser = launch(playwright)
+    alice = browser.new_context(viewport=DESKTOP).new_page()
+    set_up(alice, HERE, SECRET, "alice")
+    requests.post(f"{HERE}/signup", data={"name": "bob", "password": PASSWORD, "invitation": invite(alice, 1)}, timeout=60)
+    app = app_of(HERE, "bob")
+    open_by_click(alice, app)
+    use_keys(alice, app)
+    look_at_pictures(alice, app)
+    plain = browser.new_context(storage_state=alice.context.storage_state(), java_script_enabled=False).new_page()
+    answer_in_place(plain, app, "Coffee?")
+    answer_in_place(alice, app, "Tea?")
+    watch_an_animation(alice)
+    reach_everything(alice)
+    browser.close()
+print("all is well")
