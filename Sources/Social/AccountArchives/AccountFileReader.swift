@@ -82,7 +82,7 @@ package struct AccountFileReader {
         }
     }
 
-    private static let told = Phrase("Likes, boosts and votes, because others would be notified again")
+    private static let notRepeated = Phrase("Likes, boosts and votes, because others would be notified again")
 
     // MARK: - What it is
 
@@ -214,7 +214,7 @@ package struct AccountFileReader {
             } else if let post = MastodonFile.post(value, &leftOut) {
                 keep(post)
             }
-        case .starling where ["likes", "boosts", "votes"].contains(array): leftOut.add(Self.told)
+        case .starling where ["likes", "boosts", "votes"].contains(array): leftOut.add(Self.notRepeated)
         case .starling:
             try StarlingFile.read(value, array, number, into: &export)
             let post = ["posts": export.posts.last, "scheduled": export.scheduled.last][array] ?? nil
@@ -286,7 +286,7 @@ package struct AccountFileReader {
 
     /// Adds a bookmark, or leaves out a like.
     private mutating func mark(_ post: String) {
-        if collection.contains("likes") { return leftOut.add(Self.told) }
+        if collection.contains("likes") { return leftOut.add(Self.notRepeated) }
         // The path is `/posts/7` or `/@ann/7`.
         let path = path(ofOwnLink: post)?.split(separator: "/") ?? []
         guard path.count == 2, path[0] == "posts" || path[0].hasPrefix("@") else {
