@@ -74,7 +74,8 @@ extension PictureService {
         _ images: [TupleID], of user: SignedInUser, allowsProcessing: Bool = false,
         while write: () async throws -> Result
     ) async throws -> Result {
-        try await checkProcessed(images, allowsProcessing: allowsProcessing)
+        guard !images.isEmpty else { return try await write() }
+try await checkProcessed(images, allowsProcessing: allowsProcessing)
         try await show(images, by: user.name)
         do { return try await write() } catch {
             // If the outcome is unknown, the post may exist and needs its pictures.
