@@ -57,9 +57,8 @@ def answer_in_place(page, bob, question):
         page.wait_for_load_state()
     page.locator("#message").fill("Yes, please")
     page.get_by_role("button", name="Post", exact=True).click()
-    expect(mention.get_by_role("link", name="Reply 1")).to_be_visible()
+    expect(page.locator(f"#post-{asked['id']} + article")).to_contain_text("Yes, please")
     assert page.url.startswith(f"{HERE}/notifications/mentions"), page.url
-    assert "Yes, please" in bob.get(f"{HERE}/api/v1/statuses/{asked['id']}/context").text
 
 
 def look_at_pictures(page, bob):

@@ -32,7 +32,9 @@ struct NotificationPageTests {
             #expect(page.contains("href=\"\(path)?reply=\(post)#compose\""))
             let form = try await club.alice.page("\(path)?reply=\(post)")
             #expect(form.contains("name=\"answers\" value=\"\(post)\""))
-            #expect(form.matches(of: #/name="back" value="([^"]*)"/#).allSatisfy { $0.1 == path })
+            #expect(form.contains("name=\"back\" value=\"\(path)?replied=\(post)\""))
+            let reply = try await club.alice.post("Yes", replyingTo: post)
+            #expect(Club.posts(on: try await club.alice.page("\(path)?replied=\(post)")) == [post, reply])
             #expect(try await !club.carol.page("\(path)?reply=\(post)").contains("<textarea"))
         }
     }

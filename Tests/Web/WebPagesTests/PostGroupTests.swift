@@ -1,3 +1,4 @@
+import MicroblogHTTP
 import Testing
 import TupleSpace
 
@@ -79,13 +80,13 @@ struct PostGroupTests {
 
     @Test("a conversation is read from what began it, each reply with its own replies")
     func tree() {
-        let tree = AnswerTree(
+        let tree = ReplyTree(
             [
                 status(2, answers: 1), status(3, answers: 1), status(4, answers: 2), status(5, answers: 4),
                 status(6, answers: 99),
             ],
             to: TupleID(1))
-        #expect(tree.entries.map(\.status.id.rawValue) == [2, 4, 5, 3, 6])
-        #expect(tree.entries.map(\.depth) == [1, 2, 3, 1, 1])
+        let html = tree.html(Languages.english) { status, isBelowParent in "\(status.id)\(isBelowParent ? "" : "?")" }
+        #expect(html == ["245", "3", "6?"].map { "<li class=\"branch\">\($0)</li>\n" }.joined())
     }
 }

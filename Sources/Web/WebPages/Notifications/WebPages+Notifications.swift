@@ -60,8 +60,8 @@ extension WebPages {
             of: user, only: tab.selection, together: BlogIndex.Notification.Kind.grouped, wanted)
         let lastRead = service.markers(of: user)[.notifications]?.lastRead ?? 0
         let back = tab.rawValue + (wanted.maxID.map { "?before=\($0)" } ?? "")
-        let replied = try context.query(allowing: "reply")["reply"]
-        let rows = try await rows(found.groups, lastRead: lastRead, replyingTo: replied, back: back, viewer)
+        var rows = try await rows(found.groups, lastRead: lastRead, back: back, viewer)
+        try await addReply(to: &rows, of: found.groups, back: back, context, viewer)
         let isFirstPage = wanted.maxID == nil && wanted.minID == nil
         // The first page marks all notifications as read, unless some new ones are only on the other tab. This includes those that filters
         // hide, which would otherwise stay unread for ever.
@@ -97,9 +97,8 @@ extension WebPages {
         return older.isEmpty ? nil : "\(tab.rawValue)?before=\(id)"
     }
 
-    /// - Parameter replied: the id of the post that gets a form for a reply.
     private func rows(
-        _ groups: [ShownNotificationGroup], lastRead: UInt64, replyingTo replied: String?, back: String,
+        _ groups: [ShownNotificationGroup], lastRead: UInt64, back: String,
         _ viewer: Viewer
     ) async throws -> [NotificationsView.Row] {
         let parents = try await excerptedParents(
@@ -114,15 +113,40 @@ extension WebPages {
             }
             var post = PostView(status, microblog.clock, back: back, viewer: viewer, in: .notifications)
             post.showExcerpt(of: status.original.post.parent.flatMap { parents[$0.post] })
-            post.cause = group.cause(viewer.say)
-            if post.mayReply { post.replyURL = "\(back)\(back.contains("?") ? "&" : "?")reply=\(post.id)" }
-            if post.id == replied {
-                row.form = replyForm(to: status, back: back, viewer)
-                row.form?.isOpen = true
-            }
+            (post.cause, post.topic) = (group.cause(viewer.say), nil)
+            if post.mayReply { post.replyURL = Self.adding("reply=\(post.id)", to: back) }
             row.post = post.html
             return row
         }
+    }
+
+    /// Adds a form below the post that the parameter `reply` names. The form leads to `replied`, which shows the new reply in its place.
+    private func addReply(
+        to rows: inout [NotificationsView.Row], of groups: [ShownNotificationGroup], back: String,
+        _ context: RequestContext, _ viewer: Viewer
+    ) async throws {
+        let query = try context.query(allowing: "reply", "replied")
+        guard let id = query["reply"] ?? query["replied"],
+            let place = groups.firstIndex(where: { $0.wholePost?.id.description == id }),
+            let status = groups[place].status
+        else { return }
+        let (reader, back) = (viewer.user?.name, Self.adding("replied=\(id)", to: back))
+        guard query["reply"] == nil else {
+            rows[place].form = replyForm(to: status, back: back, viewer)
+            rows[place].form?.isOpen = true
+            return
+        }
+        let thread = try await microblog.timelines.thread(
+            around: status.id, before: nil, since: nil, upTo: (1, GatewayLimits.repliesPerPage), for: reader)
+        for reply in thread.below where reply.account.name == reader && reply.original.post.parent?.post == status.id {
+            var post = PostView(reply, microblog.clock, back: back, viewer: viewer, in: nil)
+            (post.isBelowParent, post.topic) = (true, nil)
+            rows[place].post?.append(post.html)
+        }
+    }
+
+    private static func adding(_ parameter: String, to address: String) -> String {
+        "\(address)\(address.contains("?") ? "&" : "?")\(parameter)"
     }
 }
 
