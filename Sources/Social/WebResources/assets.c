@@ -109,6 +109,24 @@ static const unsigned char posts_js[] = {
 static const unsigned char settings_css[] = {
 #embed "Assets/settings.css"
 };
+static const unsigned char counter_js[] = {
+#embed "Assets/Script/counter.js"
+};
+static const unsigned char uploads_js[] = {
+#embed "Assets/Script/uploads.js"
+};
+static const unsigned char attachments_js[] = {
+#embed "Assets/Script/attachments.js"
+};
+static const unsigned char tools_js[] = {
+#embed "Assets/Script/tools.js"
+};
+static const unsigned char form_js[] = {
+#embed "Assets/Script/form.js"
+};
+static const unsigned char push_js[] = {
+#embed "Assets/Script/push.js"
+};
 static const unsigned char worker_js[] = {
 #embed "Assets/Script/worker.js"
 };
@@ -177,6 +195,12 @@ const struct web_resource web_assets[] = {
     {"once.js", once_js, sizeof once_js},
     {"posts.js", posts_js, sizeof posts_js},
     {"settings.css", settings_css, sizeof settings_css},
+    {"counter.js", counter_js, sizeof counter_js},
+    {"uploads.js", uploads_js, sizeof uploads_js},
+    {"attachments.js", attachments_js, sizeof attachments_js},
+    {"tools.js", tools_js, sizeof tools_js},
+    {"form.js", form_js, sizeof form_js},
+    {"push.js", push_js, sizeof push_js},
     {"worker.js", worker_js, sizeof worker_js},
     {"starling-192.png", starling_192_png, sizeof starling_192_png},
     {"common-passwords.txt", common_passwords_txt, sizeof common_passwords_txt},

@@ -129,7 +129,9 @@ package struct GatewayServer: Sendable {
             hasCertificate: certificate != nil, knownAddresses: knownAddresses,
             accountDomain: { [microblog] in microblog.federation.setting?.accountDomain })
         let accounts = AccountPresence(microblog)
-        let sessions = WebSessions(microblog: microblog, cluster: cluster, isDemo: configuration.isDemo)
+        let sessions = WebSessions(
+            microblog: microblog, cluster: cluster, push: PushSubscriber(microblog: microblog),
+            isDemo: configuration.isDemo)
         let passwords = PasswordGuard(microblog: microblog, limits: limits)
         let tuples = TupleRoutes(
             store: store, cluster: cluster, openRequests: openRequests, positions: positions,

@@ -21,6 +21,12 @@ struct BrowserTests {
         try await run("reading.py", servers: 1) { _ in [] }
     }
 
+    @Test(
+        "an author on a phone posts photos, a thread and a video that plays at another server, and gets notifications")
+    func composing() async throws {
+        try await run("composing.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }
+    }
+
     @Test("an admin, a phone user, a screen-reader user and a heavy reader do what they came for", .thorough)
     func people() async throws {
         // Look at them in `.build/people/index.html`.

@@ -67,8 +67,8 @@ def check_moments(page, post):
     check_access(page, "menu")
     page.keyboard.press("Escape")
     page.locator("#message").click()
-    for part in ("Pictures", "Content warning", "Poll"):
-        page.locator("#compose summary", has_text=part).click()
+    for part in ("Content warning", "Poll", "Write a thread", "Options"):
+        page.get_by_role("checkbox", name=part, exact=True).click()
     check_access(page, "composer")
     page.goto(f"{THERE}/nowhere")
     check_access(page, "error")
@@ -121,7 +121,7 @@ def talk(alice, bob):
     expect(bob.get_by_text("Me! <b>Two sugars</b>")).to_be_visible()
 
     alice.goto(f"{HERE}/notifications")
-    expect(alice.get_by_text("replied:")).to_be_visible()
+    expect(alice.get_by_text("Replying to")).to_be_visible()
     expect(alice.get_by_text("liked your post:")).to_be_visible()
     alice.goto(f"{HERE}/@bob")
     alice.get_by_role("button", name="Follow", exact=True).click()
@@ -266,13 +266,13 @@ def picture_and_repeated_form(alice):
     alice.locator("#message").click()
     # They are asked for at once.
     with alice.expect_file_chooser():
-        alice.get_by_text("Pictures", exact=True).click()
+        alice.get_by_role("button", name="Attach").click()
     # A PNG of 200 million pixels.
     size = b"IHDR" + struct.pack(">IIBBBBB", 20_000, 10_000, 1, 0, 0, 0, 0)
     head = b"\x89PNG\r\n\x1a\n" + struct.pack(">I", 13) + size + struct.pack(">I", zlib.crc32(size))
     data = struct.pack(">I4sI", 0, b"IDAT", zlib.crc32(b"IDAT"))
     alice.locator("#picture1").set_input_files({"name": "huge.png", "mimeType": "image/png", "buffer": head + data})
-    say(alice, "Our kettle")
+    alice.locator("#message").fill("Our kettle")
     expect(alice.get_by_text(re.compile("this one has 20,?000 by 10,?000"))).to_be_visible()
     # The text is still there; a picture that the browser has to make smaller goes with it.
     alice.locator("#picture1").set_input_files({"name": "noise.bmp", "mimeType": "image/bmp", "buffer": bitmap(700, 700)})
@@ -437,7 +437,6 @@ def outlive_a_machine(browser, bob):
 
 
 def add_picture(page, description):
-    page.locator("#compose summary", has_text="Pictures").evaluate("summary => { summary.parentNode.open = true }")
     page.locator("#picture1").set_input_files({"name": "noise.bmp", "mimeType": "image/bmp", "buffer": bitmap(64, 64)})
     page.locator("#description1").fill(description)
     expect(page.get_by_role("button", name="Remove")).to_be_visible()

@@ -170,7 +170,7 @@ struct PostingTests {
             // Only the part of the form that has an error is open.
             #expect(
                 refused.body.contains(#"value="yes &amp; no""#)
-                    && refused.body.matches(of: /<details open>/).count == 1)
+                    && refused.body.matches(of: /data-opens="\w+" checked/).count == 1)
             #expect(try await send(["yes", "<no>"]).status == 303)
             let page = try await people.bob.get("/").body
             let action = try #require(page.firstMatch(of: /action="(\/posts\/\d+\/vote)"/)?.1, "\(page)")

@@ -1,3 +1,4 @@
+import MastodonAPI
 import HTTPTypes
 import HummingbirdCore
 import Microblog
@@ -72,7 +73,9 @@ struct OtherSitesTests {
         defer { running.cancel() }
         _ = try await microblog.accounts.setUp(name: "alice", password: "correct horse battery staple")
         let admission = RequestAdmission(
-            microblog: microblog, sessions: WebSessions(microblog: microblog, cluster: FakeCluster()),
+            microblog: microblog,
+            sessions: WebSessions(
+                microblog: microblog, cluster: FakeCluster(), push: PushSubscriber(microblog: microblog)),
             limits: RequestLimits(), accounts: AccountPresence(microblog))
         let channel = try await DatagramBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .bind(host: "127.0.0.1", port: 0).get()

@@ -44,10 +44,9 @@ struct ContentWarningTests {
                 #expect(feed.contains("<title>Who &lt;did&gt; it</title>"), "\(feed)")
                 #expect(feed.contains("<summary>Who &lt;did&gt; it</summary>") && !feed.contains("gardener"), "\(feed)")
             }
-            for path in ["/notifications", "/posts/\(id)/report"] {
-                let page = try await bob.get(path).body
-                #expect(page.contains("Content warning: Who &lt;did&gt; it") && !page.contains("gardener"), "\(page)")
-            }
+            #expect(try isCovered("gardener", try await bob.get("/notifications")))
+            let form = try await bob.get("/posts/\(id)/report").body
+            #expect(form.contains("Content warning: Who &lt;did&gt; it") && !form.contains("gardener"), "\(form)")
             let report = [("category", "spam"), ("token", try await bob.token())]
             #expect(try await bob.send("/posts/\(id)/report", report).status == 200)
             for path in ["/", "/users/alice", "/topics/novels", "/posts/\(id)", "/moderation"] {

@@ -4,6 +4,17 @@ import Testing
 
 @Suite("The language of posts")
 struct PostLanguageTests {
+    @Test("is the browser's, even if the pages lack it, unless the author chose one for the pages")
+    func browser() async throws {
+        try await withServer { client in
+            let bia = TestBrowser(client, "bia", headers: ["Accept-Language": "pt-BR,pt;q=0.9"])
+            try await bia.setUp()
+            #expect(try await bia.get("/compose").body.contains("<option value=\"pt\" selected>"))
+            _ = try await bia.send("/language", [("language", "es")])
+            #expect(try await bia.get("/compose").body.contains("<option value=\"es\" selected>"))
+        }
+    }
+
     @Test("is that of the page, of the preferences or of the form, and stands on the text wherever it is read")
     func languages() async throws {
         try await withServer { client in

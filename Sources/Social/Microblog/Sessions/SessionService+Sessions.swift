@@ -142,7 +142,7 @@ extension SessionService {
 
     /// Deletes the push subscription of an ended session, which is not used any more.
     private func endPush(of record: SessionRecord) async throws {
-        guard record.kind == .application else { return }
+        guard record.kind != .key else { return }
         try await database.endPush(of: record.digest, by: record.name)
     }
 

@@ -1,3 +1,5 @@
+import MicroblogHTTP
+import RichText
 import Localization
 import Microblog
 import TupleJSON
@@ -11,16 +13,18 @@ struct PushText {
 
     /// - Parameters:
     ///   - number: the notification's number: see `NotificationNumbers`.
-    ///   - token: the access token, by which the app finds the account to which the notification belongs.
+    ///   - token: the access token, by which the app finds the account to which the notification belongs. It is empty for the page, which gets
+    /// the path to open instead.
     init(_ notice: ShownNotification, number: UInt64, token: String, _ entities: Entities, in language: Language) {
         kind = notice.notification.kind.word
         let icon = entities.avatar(of: notice.account)
         let name = Self.cut(notice.account.displayName ?? notice.account.handle.text, to: 40)
         let post = notice.status?.original.post
-        let words = post.map { $0.quote == nil ? $0.message : $0.words }
+        let words = post.map { $0.details.body(of: $0.quote == nil ? $0.message : $0.words).visibleText }
         let text = post.flatMap { $0.details.warning.isEmpty ? words : $0.details.warning }
+        let (field, value) = token.isEmpty ? ("path", Self.path(of: notice)) : ("access_token", token)
         json = [
-            "access_token": .string(token), "preferred_locale": .string(language.code),
+            field: .string(value), "preferred_locale": .string(language.code),
             "notification_id": .int(Int64(clamping: number)), "notification_type": .string(kind),
             "icon": .string(icon.utf8.count <= 400 ? icon : ""), "title": .string(Self.title(kind, name, language)),
             "body": .string(Self.cut(text ?? notice.report?.comment ?? notice.account.shownProfile.note, to: 140)),
@@ -28,6 +32,15 @@ struct PushText {
     }
 
     var bytes: [UInt8] { json.bytes }
+
+    private static func path(of notice: ShownNotification) -> String {
+        if notice.report != nil { return "/moderation" }
+        if let (id, _, post) = notice.status?.original {
+            return post.visibility == .direct ? "/messages/post/\(id)" : PagePath.id(ofPost: id)
+        }
+        if notice.notification.kind.word == "follow_request" { return "/account/requests" }
+        return PagePath.person(notice.account.name) ?? "/notifications"
+    }
 
     private static func title(_ kind: String, _ name: String, _ say: Language) -> String {
         switch kind {

@@ -10,6 +10,7 @@ import Synchronization
 package struct WebSessions: Sendable {
     package let microblog: Microblog
     package let cluster: any ClusterView
+    package let push: any PushSubscribing
     /// Whether every browser is signed in as the guest until there are accounts.
     package let isDemo: Bool
     let renewals = SessionRenewals()
@@ -20,8 +21,8 @@ package struct WebSessions: Sendable {
         return now - min(now, UInt64((ContinuousClock.now - started) / .milliseconds(1)))
     }
 
-    package init(microblog: Microblog, cluster: any ClusterView, isDemo: Bool = false) {
-        (self.microblog, self.cluster) = (microblog, cluster)
+    package init(microblog: Microblog, cluster: any ClusterView, push: any PushSubscribing, isDemo: Bool = false) {
+        (self.microblog, self.cluster, self.push) = (microblog, cluster, push)
         self.isDemo = isDemo
     }
 

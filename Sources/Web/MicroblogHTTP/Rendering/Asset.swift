@@ -32,6 +32,10 @@ package struct Asset: Sendable {
     package var url: String { "/assets/\(name)?v=\(digest)" }
 
     package static let script = Asset("starling.js", "text/javascript; charset=utf-8", PageScript.bytes)
+    /// The script of the post form. Only pages with that form load it.
+    package static let composerScript = Asset("composer.js", "text/javascript; charset=utf-8", PageScript.composer)
+    /// The script with which the devices page subscribes to notifications.
+    package static let pushScript = Asset("push.js", "text/javascript; charset=utf-8", PageScript.push)
     /// The service worker. It gets clicks past a dead machine, and shows a page of ours when no server responds.
     package static let worker = Asset("worker.js", "text/javascript; charset=utf-8", PageScript.worker)
     package static let bird = Asset("starling.svg", "image/svg+xml", Resource.bytes("starling.svg"))
@@ -44,11 +48,11 @@ package struct Asset: Sendable {
     package static let smallIcon = Asset("starling-192.png", "image/png", Resource.bytes("starling-192.png"))
     /// The picture of this site that apps show before people sign in: 1200 by 630 pixels.
     package static let thumbnail = Asset("thumbnail.png", "image/png", Resource.bytes("thumbnail.png"))
-    package static let all = [script, bird, manifest, icon, smallIcon, thumbnail]
+    package static let all = [script, composerScript, pushScript, bird, manifest, icon, smallIcon, thumbnail]
 
     /// The stylesheet. Every page contains it, so that a browser can paint the page without another request.
     package static let style = PageStyle.packed(
-        String(decoding: ["starling.css", "composer.css"].flatMap { Resource.bytes($0) }, as: UTF8.self))
+        String(decoding: Resource.bytes("starling.css"), as: UTF8.self))
     /// The stylesheet of the post form, which contains it.
     package static let composerStyle = PageStyle.packed(String(decoding: Resource.bytes("composer.css"), as: UTF8.self))
     package static let composerStyleDigest = Base64.encode(SHA256.hash(Array(composerStyle.utf8)))

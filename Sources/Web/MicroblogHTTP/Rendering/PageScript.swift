@@ -5,16 +5,35 @@ package enum PageScript {
     /// The modules in their order. Each comes after those that it imports.
     package static let modules = [
         "texts", "times", "menus", "retries", "lost", "renew", "live", "pictures", "drafts", "compose", "elsewhere",
-        "names",
-        "send", "marks", "gallery", "keys", "cluster", "copy", "once", "previews", "posts",
+        "marks", "gallery", "keys", "cluster", "copy", "once", "previews", "posts",
     ]
 
-    static let bytes = file(of: modules)
+    /// The modules of the post form. They may import those of the page, too.
+    package static let composerModules = ["counter", "uploads", "attachments", "tools", "names", "form", "send"]
+
+    static let bytes = file(of: modules, after: "window.starling={\(shared)};")
+    /// Each form on a page names this script, but it must run only once.
+    static let composer = file(
+        of: composerModules,
+        before: "if(starling.hasComposer)return;starling.hasComposer=true;const{\(shared)}=starling;")
+    static let push = file(of: ["push"])
     /// The service worker's script.
     static let worker = file(of: ["retries", "worker"])
 
-    private static func file(of modules: [String]) -> [UInt8] {
-        Array("\"use strict\";\n(() => {\n\(modules.map(body).joined())})();\n".utf8)
+    /// The names that the post form's modules import from those of the page, with commas.
+    private static let shared: String = {
+        let imports = composerModules.flatMap { lines(of: $0).prefix { $0.hasPrefix("import ") } }
+        let names = imports.filter { line in modules.contains { line.hasSuffix("/\($0).js\";") } }
+            .flatMap { $0.drop { $0 != "{" }.prefix { $0 != "}" }.split { "{, ".contains($0) } }
+        return Set(names).sorted().joined(separator: ",")
+    }()
+
+    private static func file(of modules: [String], before: String = "", after: String = "") -> [UInt8] {
+        Array("\"use strict\";\n(() => {\n\(before)\(modules.map(body).joined())\(after)})();\n".utf8)
+    }
+
+    private static func lines(of module: String) -> [Substring] {
+        String(decoding: Resource.bytes("\(module).js"), as: UTF8.self).split(separator: "\n")
     }
 
     /// Signs that can lose their spaces outside of strings.
@@ -24,8 +43,7 @@ package enum PageScript {
     ]
 
     private static func body(of module: String) -> String {
-        let source = String(decoding: Resource.bytes("\(module).js"), as: UTF8.self)
-        return source.split(separator: "\n").compactMap { line -> String? in
+        lines(of: module).compactMap { line -> String? in
             let line = line.drop { $0 == " " }
             if line.hasPrefix("import ") || line.hasPrefix("//") { return nil }
             // After these signs, a line break means nothing.

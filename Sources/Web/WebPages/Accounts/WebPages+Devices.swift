@@ -1,3 +1,4 @@
+import MicroblogHTTP
 import HTTPServer
 import HTTPTypes
 import HummingbirdCore
@@ -17,6 +18,23 @@ extension WebPages {
                     try await microblog.sessions.endSession(TupleID(id), of: user)
                 else { return say("That device was signed out already.") }
                 return say("That device is signed out.")
+            }
+        }
+        routes.on(.post, "/account/push") { context in
+            try await answer(context, showing: devicesPage) { user, form in
+                let say = Self.language(context)
+                var subscription = try await sessions.push.subscription(
+                    form, of: user, token: "", origin: context.origin.baseURL)
+                (subscription.isStandard, subscription.language) = (true, say.code)
+                try await microblog.notifications.push(subscription, of: user)
+                return say("This device now gets notifications.")
+            }
+        }
+        routes.on(.post, "/account/push/end") { context in
+            try await answer(context, showing: devicesPage) { user, _ in
+                try await microblog.notifications.push(nil, of: user)
+                let say = Self.language(context)
+                return say("This device no longer gets notifications.")
             }
         }
         routes.on(.post, SettingsPage.devices.rawValue) { context in
@@ -43,7 +61,8 @@ extension WebPages {
         // The current device comes first.
         let view = DevicesView(
             frame: frame, settings: head, devices: devices.filter(\.isThis) + devices.filter { !$0.isThis },
-            hasOthers: devices.count > 1)
+            hasOthers: devices.count > 1, pushKey: sessions.push.serverKey,
+            endpoint: microblog.notifications.pushSubscription(of: user)?.endpoint)
         return page(view, template: "devices", status: outcome.status)
     }
 }
@@ -62,6 +81,11 @@ struct DevicesView: FramedView {
     var settings: SettingsHead
     var devices: [Device]
     var hasOthers: Bool
+    /// The key with which the browser subscribes; nil if this server pushes nothing.
+    var pushKey: String?
+    /// The address to which this session's notifications go, if it has subscribed.
+    var endpoint: String?
+    let pushScript = Asset.pushScript.url
 }
 
 extension SessionRecord {

@@ -75,21 +75,3 @@ final class Templates: Sendable {
         }
     }
 }
-
-/// The texts for the page's script. It asks for them with `say("New posts")`, and finds them on the page.
-enum ScriptTexts {
-    private static let keys: Set<String> = {
-        let script = String(decoding: Asset.script.bytes, as: UTF8.self)
-        return Set(script.split(separator: "say(\"").dropFirst().map { String($0.prefix { $0 != "\"" }) })
-    }()
-
-    static func json(in language: Language) -> String {
-        let texts = Languages.texts(language.code).filter { keys.contains($0.key) }
-        return JSON.object(
-            texts.sorted { $0.key < $1.key }.map { text in
-                let forms = text.value.sorted { $0.key.rawValue < $1.key.rawValue }
-                return .init(text.key, .object(forms.map { .init($0.key.rawValue, .string($0.value)) }))
-            }
-        ).text
-    }
-}

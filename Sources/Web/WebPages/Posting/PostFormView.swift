@@ -13,6 +13,16 @@ struct PostFormView: Sendable {
         var isFixed: Bool
     }
 
+    /// A later post of a thread.
+    struct Part: Sendable {
+        var number: Int
+        var text: String
+
+        static func all(_ texts: [String]) -> [Part] {
+            (2...EnteredPost.threadLength).map { Part(number: $0, text: texts.dropFirst($0 - 2).first ?? "") }
+        }
+    }
+
     /// The end of all element ids. Each further form on a page needs its own.
     var suffix = ""
     var key: String
@@ -21,6 +31,8 @@ struct PostFormView: Sendable {
     var topic = ""
     /// The id of the post that this one replies to.
     var answers: String?
+    /// The id of the post that the form changes; nil for a new post.
+    var edited: String?
     /// Nil if the post is no private message.
     var recipients: Recipients?
     var message = ""
@@ -56,8 +68,22 @@ struct PostFormView: Sendable {
     // Whether the rarely used parts of the form are open.
     var hasPictures = false
     var hasWarning = false
+    var hasParts = false
+    var hasTime = false
+    var parts = Part.all([])
+    var time = ""
+    /// The options of the time zone, as HTML.
+    var zones = EnteredTime().zoneOptions
+    var hasQuotePolicy = true
+    /// Whether the form has the rest of a thread whose beginning is posted.
+    var isRest = false
     var poll: PollFormView
-    let pictureTypes: String
+    let attachmentTypes: String
+    let takesVideo: Bool
+    let videoBytes = VideoLimits.bytes
+    let videoLimit = "\(VideoLimits.bytes >> 20) MB"
+    let attachmentLimit = BlogLimits.picturesPerPost
+    let descriptionLimit = BlogLimits.pictureDescriptionLength
     let pictureFormats: String
     let pictureBytes = PictureFile.byteLimit
     let pictureLimit = "\(PictureFile.byteLimit >> 20) MB"
@@ -77,7 +103,11 @@ struct PostFormView: Sendable {
     var asksForName = true
 
     /// The style and the script that only pages with this form need, as HTML.
-    static func assets(in language: Language) -> String { "<style>\(Asset.composerStyle)</style>" }
+    static func assets(in language: Language) -> String {
+        let texts = MessageHTML.escape(ScriptTexts.json(of: .composerScript, in: language))
+        return
+            "<style>\(Asset.composerStyle)</style><script src=\"\(Asset.composerScript.url)\" data-texts=\"\(texts)\" defer></script>"
+    }
 
     /// A random key with 128 bits.
     static func newKey() -> String {
@@ -90,7 +120,8 @@ struct PostFormView: Sendable {
         question = viewer.say("What’s on your mind?")
         poll = PollFormView(PollDraft(), viewer.say)
         face = viewer.user.map { Avatar.url(of: $0.account) }
-        (pictureTypes, pictureFormats) = (viewer.pictureTypes, viewer.pictureFormats)
+        (attachmentTypes, pictureFormats) = (viewer.attachmentTypes, viewer.pictureFormats)
+        takesVideo = viewer.attachmentTypes != viewer.pictureTypes
         keepsPrivatePosts = viewer.isFederated && viewer.user != nil && !viewer.approvesFollowers
         sendsDirectPosts = viewer.isFederated && viewer.user != nil
         token = viewer.formToken
@@ -145,7 +176,7 @@ extension Visibility {
 /// A picture that the server has already. It becomes part of the post, unless the user clears its checkbox.
 struct PictureView: Sendable {
     var id: String
-    var url: String
+    var url: String?
     var description: String
 }
 

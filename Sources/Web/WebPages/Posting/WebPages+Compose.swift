@@ -10,6 +10,7 @@ import TupleSpace
 extension WebPages {
     func addCompose(to routes: inout Routes) {
         addNames(to: &routes)
+        addUploads(to: &routes)
         routes.on(.get, "/compose") { context in
             // The parameters after `url` come from pages of earlier versions, whose server no longer responds.
             let query = try context.query(
@@ -68,4 +69,6 @@ struct ComposeView: FramedView {
     var frame: Frame
     var heading: String
     var form: PostFormView
+    /// The page to which Cancel leads, if it is not the form's way back.
+    var cancel: String?
 }

@@ -1,3 +1,4 @@
+import RichText
 import HTTPServer
 import HTTPTypes
 import HummingbirdCore
@@ -6,9 +7,11 @@ import MicroblogHTTP
 import TupleJSON
 import TupleSpace
 
-/// Suggests names of people and topics while the user types one: `/names?begin=@al`. The page's script shows them below the text.
+/// Suggests names of people, topics and emoji while the user types one: `/names?begin=@al`. The page's script shows them below the text.
 extension WebPages {
     private static let shownNames = 5
+    /// The most custom emoji in the picker. People find the others by typing.
+    private static let shownCustomEmoji = 200
 
     func addNames(to routes: inout Routes) {
         routes.on(.get, "/names") { context in
@@ -18,7 +21,8 @@ extension WebPages {
             switch begin.first {
             case "@": return .json(.array(people(begin, reader).map(Self.json)))
             case "#": return .json(.array(topics(String(begin.dropFirst()), reader)))
-            default: throw APIError.malformed("'begin' is the beginning of an @name or a #topic")
+            case ":": return .json(.array(emoji(begin.dropFirst().lowercased())))
+            default: throw APIError.malformed("'begin' is the beginning of an @name, a #topic or an :emoji")
             }
         }
     }
@@ -40,6 +44,17 @@ extension WebPages {
             // A hashtag can contain no other characters.
             .filter { $0.name.allSatisfy { $0.isLetter || $0.isNumber || $0 == "_" } }
             .map { .object([.init("name", .string("#\($0.name)"))]) }
+    }
+
+    /// The site's own emoji come first. An empty text asks for the content of the picker.
+    private func emoji(_ begin: String) -> [JSON] {
+        let custom = microblog.pictures.emoji.filter { begin.isEmpty || $0.code.lowercased().contains(begin) }
+            .prefix(begin.isEmpty ? Self.shownCustomEmoji : Self.shownNames - 1)
+        let usual =
+            begin.isEmpty
+            ? UnicodeEmoji.popular[...] : UnicodeEmoji.matching(begin).prefix(Self.shownNames - custom.count)
+        return custom.map { JSON.object([.init("name", .string(":\($0.code):")), .init("picture", .string($0.url))]) }
+            + usual.map { JSON.object([.init("name", .string(":\($0.name):")), .init("emoji", .string($0.emoji))]) }
     }
 
     private static func json(_ account: Account) -> JSON {

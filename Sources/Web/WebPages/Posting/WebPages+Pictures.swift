@@ -1,28 +1,36 @@
 import HTTPServer
-import MicroblogHTTP
 import HTTPTypes
 import Localization
 import Microblog
+import MicroblogHTTP
 import TupleSpace
 
-/// A picture that came with a post's form.
+/// A picture, video or sound that came with a post's form.
 struct Picture: Sendable {
     var image: AttachedPicture
-    /// The address at which the owner can see the picture, even before it is posted.
-    var address: String
-    /// The digest of the picture's bytes.
-    var digest: [UInt8]
+    /// The address of a picture or poster that the owner can see, even before it is posted.
+    var address: String?
+    /// The digest of the file's bytes.
+    var digest: [UInt8] = []
+    var isProcessing = false
 
-    func view(_ say: Language) -> PictureView {
-        PictureView(
-            id: "\(image.id)", url: address,
-            description: image.description.isEmpty ? say("Picture without a description") : image.description)
-    }
+    init(_ shown: ShownPicture) { (image, address) = (shown.image, shown.thumbnail) }
+
+    var view: PictureView { PictureView(id: "\(image.id)", url: address, description: image.description) }
+}
+
+extension ShownPicture {
+    /// Nil for a sound, and for a video that has no poster yet.
+    var thumbnail: String? { small?.address ?? (kind == .image ? address : nil) }
 }
 
 extension WebPages {
-    /// Stores each picture for a while, so that a form that is shown again still has it.
-    /// - Returns: the stored pictures, and the problems and descriptions of the others.
+    /// How long a form waits for the conversion of its video.
+    private static let conversionWait = Duration.seconds(8)
+    static let expiredAttachment = BlogError(.notFound, "An attachment has expired. Choose it again.")
+
+    /// Stores each file for a while, so that a form that is shown again still has it.
+    /// - Returns: the stored files, and the problems and descriptions of the others.
     func pictures(
         _ form: Parameters, of user: SignedInUser
     ) async throws -> (pictures: [Picture], problems: [Phrase], descriptions: [Int: String]) {
@@ -33,15 +41,20 @@ extension WebPages {
             do {
                 let description = descriptions[place] ?? ""
                 let image = try await microblog.pictures.upload(sent, description: description, as: user, limits)
-                pictures.append(try await picture(image, of: user))
+                pictures.append(try await picture(image.id, of: user, waiting: Self.conversionWait))
                 descriptions[place] = nil
             } catch let problem as BlogError where problem.kind != .signedOut {
-                problems.append(Phrase("Picture \(place): \(problem.phrase)"))
+                problems.append(Self.problem(problem.phrase, withFile: sent, at: place))
             } catch let error as APIError where error.status == .tooManyRequests {
-                problems.append(Phrase("Picture \(place): \(Language.waiting(error))"))
+                problems.append(Self.problem(Language.waiting(error), withFile: sent, at: place))
             }
         }
         return (pictures, problems, descriptions)
+    }
+
+    private static func problem(_ phrase: Phrase, withFile file: UploadedFile, at place: Int) -> Phrase {
+        let isPicture = file.fileName.lowercased().contains(#/\.(jpe?g|png|gif|webp|hei[cf]|avif)$/#)
+        return isPicture ? Phrase("Picture \(place): \(phrase)") : Phrase("File \(place): \(phrase)")
     }
 
     /// The typed descriptions, by the numbers of their fields.
@@ -51,25 +64,34 @@ extension WebPages {
         }
     }
 
-    /// Pictures that came with the form when it was sent before.
-    func kept(_ form: Parameters, of user: SignedInUser) async throws -> (pictures: [Picture], problems: [Phrase]) {
+    /// Files that were uploaded before, with the descriptions that the form gives them.
+    private func kept(_ form: Parameters, of user: SignedInUser) async throws -> ([Picture], [Phrase]) {
         var (pictures, problems): ([Picture], [Phrase]) = ([], [])
-        for text in form.all("media").prefix(BlogLimits.picturesPerPost) {
-            guard let id = UInt64(text).map(TupleID.init), let record = try await microblog.pictures.image(id),
-                record.owner == user.name
-            else {
-                problems.append(Phrase("A picture has expired. Choose it again."))
-                continue
+        // An edit may have a full set of old files and one of new files. The microblog then names the limit.
+        for text in form.all("media").prefix(2 * BlogLimits.picturesPerPost) {
+            do {
+                var picture = try await picture(TupleID(UInt64(text) ?? 0), of: user, waiting: Self.conversionWait)
+                if let typed = form["about\(text)"]?.replacing("\r\n", with: "\n"), typed != picture.image.description {
+                    picture.image = try await microblog.pictures.describe(picture.image.id, typed, as: user)
+                }
+                pictures.append(picture)
+            } catch let problem as BlogError where problem.kind != .signedOut {
+                problems.append(problem.phrase)
             }
-            pictures.append(try await picture(AttachedPicture(id, record), of: user))
         }
         return (pictures, problems)
     }
 
-    private func picture(_ image: AttachedPicture, of user: SignedInUser) async throws -> Picture {
-        let shown = microblog.pictures.shown(image, of: user.name, for: user.name)
-        return Picture(
-            image: image, address: shown.small?.address ?? shown.address,
-            digest: try await microblog.pictures.digest(ofPicture: image.id))
+    /// - Throws: a `BlogError` if the user has no such file, or if its conversion has failed.
+    func picture(_ id: TupleID, of user: SignedInUser, waiting time: Duration) async throws -> Picture {
+        guard var record = try await microblog.pictures.image(id), record.owner == user.name else {
+            throw Self.expiredAttachment
+        }
+        if record.isProcessing { record = await microblog.pictures.processed(id, within: time) ?? record }
+        if let problem = record.problem { throw problem }
+        var picture = Picture(microblog.pictures.shown(AttachedPicture(id, record), of: user.name, for: user.name))
+        picture.digest = try await microblog.pictures.digest(ofPicture: id)
+        picture.isProcessing = record.isProcessing
+        return picture
     }
 }

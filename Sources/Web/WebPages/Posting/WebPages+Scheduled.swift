@@ -32,17 +32,27 @@ extension WebPages {
     ) async -> Response {
         let (say, now) = (viewer.say, microblog.clock.now)
         let all = microblog.posts.scheduledPosts(StatusPage(limit: BlogLimits.scheduledPosts), of: user)
+        var records: [TupleID: PictureRecord] = [:]
+        for later in all {
+            // A video or sound is its post's only attachment. The list is shown even if its state cannot be read.
+            guard let first = later.draft.details.images.first else { continue }
+            records[later.id] = try? await microblog.pictures.image(first.id)
+        }
         let posts = all.sorted { ($0.time, $0.id) < ($1.time, $1.id) }.map { later in
             let (draft, details) = (later.draft, later.draft.details)
+            let failure = records[later.id]?.problem
+            let isProcessing = records[later.id]?.isProcessing == true && failure == nil
             return ScheduledView.Post(
                 id: later.id.description, iso: Timestamp.iso8601(milliseconds: later.time),
-                readable: Timestamp.readable(milliseconds: later.time), isMissed: later.isMissed(at: now),
+                readable: Timestamp.readable(milliseconds: later.time),
+                isMissed: later.isMissed(at: now) && !isProcessing && failure == nil,
+                isProcessing: isProcessing, failure: failure.map { say($0) },
                 audience: draft.visibility.label(say), isPrivate: draft.visibility.isClosed,
                 warning: Self.warning(of: details, say),
                 html: withLinks(draft.quoted?.added(to: draft.message) ?? draft.message),
                 beginning: String(draft.message.prefix(40)),
                 pictures: details.images.map {
-                    PostView.Picture(microblog.pictures.shown($0, of: user.name, for: user.name))
+                    Picture(microblog.pictures.shown($0, of: user.name, for: user.name)).view
                 }, options: details.poll?.options ?? [])
         }
         let view = ScheduledView(
@@ -60,6 +70,10 @@ struct ScheduledView: FramedView {
         var readable: String
         /// Whether the post was not published at its time.
         var isMissed: Bool
+        /// Whether the post waits for the conversion of its video.
+        var isProcessing: Bool
+        /// The reason why that conversion failed.
+        var failure: String?
         /// The people who will be able to read the post.
         var audience: String
         var isPrivate: Bool
@@ -67,7 +81,7 @@ struct ScheduledView: FramedView {
         var html: String
         /// The beginning of the text, by which screen readers tell the buttons apart.
         var beginning: String
-        var pictures: [PostView.Picture]
+        var pictures: [PictureView]
         /// The options of a poll.
         var options: [String]
     }

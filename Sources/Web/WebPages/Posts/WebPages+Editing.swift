@@ -12,23 +12,10 @@ import WebBasics
 extension WebPages {
     func addEditing(to routes: inout Routes) {
         onPage(&routes, "/posts/:id/edit", needs: .user) { context, viewer, user in
-            show(await editForm(try await own(context, user), viewer, back: Self.formerPage(context)))
-        }
-        routes.on(.post, "/posts/:id/edit") { context in
-            let (form, viewer, user) = try await submitted(context)
             let status = try await own(context, user)
-            do {
-                let details = try await details(form, of: status, as: user)
-                let message = context.origin.withLocalNames(form["message"] ?? "")
-                try await microblog.posts.edit(status.id, message, details, as: user)
-                if let policy = form["quotable"].flatMap(QuotePolicy.init) {
-                    try await microblog.posts.setQuotePolicy(policy, of: status.id, as: user)
-                }
-            } catch {
-                return try again(await editForm(status, viewer, back: Self.wayBack(form)), error)
-            }
-            return .redirect(Self.wayBack(form, at: status.id) ?? Self.path(of: status))
+            return await editPage(editForm(status, viewer, back: Self.formerPage(context)), status, viewer)
         }
+        routes.on(.post, "/posts/:id/edit") { try await edit($0) }
         addDeleting(to: &routes)
         routes.on(.get, "/posts/:id/history") { context in
             _ = try context.query()
@@ -36,56 +23,102 @@ extension WebPages {
         }
     }
 
-    /// Details that the form does not contain stay unchanged.
-    private func details(_ form: Parameters, of status: Status, as user: SignedInUser) async throws -> PostDetails {
-        var details = status.original.post.details
-        if let warning = form["warning"] { details.warning = PostRules.plain(title: warning) }
-        if let code = form["language"] { details.language = code.isEmpty ? nil : code }
-        for (place, image) in details.images.enumerated() {
-            guard let text = form["description\(place + 1)"], text != image.description else { continue }
-            details.images[place] = try await microblog.pictures.describe(image.id, text, as: user)
+    private func edit(_ context: RequestContext) async throws -> Response {
+        let read = try await formWithFiles(context, by: try await sessions.user(context))
+        let (sent, viewer, user) = try await submitted(context, read)
+        let status = try await own(context, user)
+        var form = editForm(status, viewer, back: Self.wayBack(sent), sent: sent)
+        do {
+            var details = Self.details(sent, of: status)
+            details.images = try await attachments(sent, of: status, shownIn: &form, as: user, viewer.say)
+            guard form.problems.isEmpty else { return await editPage(form, status, viewer, .unprocessableContent) }
+            if status.original.post.pictures.isEmpty, !details.images.isEmpty,
+                microblog.accounts.preferences(of: user.name).isSensitive
+            {
+                details.isSensitive = true
+            }
+            let message = context.origin.withLocalNames(sent["message"] ?? "")
+            try await microblog.posts.edit(status.id, message, details, as: user)
+            if let policy = sent["quotable"].flatMap(QuotePolicy.init) {
+                try await microblog.posts.setQuotePolicy(policy, of: status.id, as: user)
+            }
+        } catch {
+            guard let (problem, code) = Self.problem(error, viewer.say) else { throw error }
+            form.problems = [problem]
+            return await editPage(form, status, viewer, code)
         }
+        return Self.forScript(.redirect(Self.wayBack(sent, at: status.id) ?? Self.path(of: status)), context)
+    }
+
+    /// Details that the form does not contain stay unchanged.
+    private static func details(_ sent: Parameters, of status: Status) -> PostDetails {
+        var details = status.original.post.details
+        if let warning = sent["warning"] { details.warning = PostRules.plain(title: warning) }
+        if let code = sent["language"] { details.language = code.isEmpty ? nil : code }
+        if sent.flag("whole") { details.isMarkdown = sent.flag("markdown") }
         return details
     }
 
-    /// - Parameter back: the page from which the author came.
-    private func editForm(_ status: Status, _ viewer: Viewer, back: String?) async -> FormPage {
-        let (path, say, post) = ("/posts/\(status.id)", viewer.say, status.original.post)
-        var message = FormPage.Field(
-            name: "message", label: say("Message"), value: post.words,
-            hint: say("Everybody who can read the post can also see its earlier versions."))
-        message.isLong = true
-        var warning = FormPage.Field(
-            name: "warning", label: say("Content warning"), value: post.details.warning,
-            hint: say("Shown instead of the post until somebody opens it."), isRequired: false)
-        warning.isProse = true
-        var language = FormPage.Field(name: "language", label: say("Language"), isRequired: false)
-        language.choices = PostLanguage.choices(chosen: post.details.language, say)
-        let descriptions = post.pictures.enumerated().map { place, picture in
-            var field = FormPage.Field(
-                name: "description\(place + 1)", label: say("Description for people who cannot see it"),
-                value: picture.image.description, isRequired: false)
-            (field.isProse, field.picture) = (true, picture.small?.address ?? picture.address)
-            return field
+    /// The post's attachments after the edit. The form gets them and their problems, in case it is shown again.
+    private func attachments(
+        _ sent: Parameters, of status: Status, shownIn form: inout PostFormView, as user: SignedInUser, _ say: Language
+    ) async throws -> [AttachedPicture] {
+        guard sent.flag("whole") else {
+            // The forms of earlier versions do not list the attachments, and can only describe them.
+            var images = status.original.post.details.images
+            for (place, image) in images.enumerated() {
+                guard let text = sent["description\(place + 1)"], text != image.description else { continue }
+                images[place] = try await microblog.pictures.describe(image.id, text, as: user)
+            }
+            return images
         }
-        var page = await self.form(
-            say("Edit post"), viewer, action: "\(path)/edit", button: say("Save"),
-            fields: [message, warning, language] + descriptions + quoteField(of: post, say),
-            hidden: [("back", back ?? "")])
-        page.links = [.init(text: say("Cancel"), url: back ?? Self.path(of: status))]
-        page.danger = .init(
-            action: "\(path)/delete", button: say("Delete the post"), token: viewer.formToken,
-            text: say("This deletes the post from every server. Replies to it stay. You can undo it for five minutes."),
-            back: back ?? "")
-        return page
+        let found = try await pictures(sent, of: user)
+        (form.pictures, form.problems) = (found.pictures.map(\.view), found.problems.map { say($0.sentence) })
+        form.pictureFields = PictureField.all(describedBy: found.descriptions)
+        form.hasPictures = !found.problems.isEmpty
+        return found.pictures.map(\.image)
     }
 
-    /// The choice who may quote the post. There is none for posts that only their author may quote.
-    private func quoteField(of post: PostContent, _ say: Language) -> [FormPage.Field] {
-        guard !post.visibility.isClosed else { return [] }
-        var field = FormPage.Field(name: "quotable", label: say("Who can quote it"))
-        field.choices = QuotePolicy.choices(chosen: post.quotePolicy, say)
-        return [field]
+    /// - Parameter back: the page from which the author came.
+    private func editForm(_ status: Status, _ viewer: Viewer, back: String?, sent: Parameters = Parameters([]))
+        -> PostFormView
+    {
+        let (say, post, details) = (viewer.say, status.original.post, Self.details(sent, of: status))
+        var form = PostFormView(back: back ?? "", viewer: viewer)
+        (form.edited, form.isOpen, form.sendsDirectPosts) = (status.id.description, true, false)
+        form.question = say("Message")
+        form.notice = say("Everybody who can read the post can also see its earlier versions.")
+        form.message = sent["message"].map(PostRules.plain(message:)) ?? post.words
+        // The post may be from a time with a higher limit.
+        form.messageLimit = max(form.messageLimit, PostRules.length(of: post.words))
+        (form.warning, form.hasWarning, form.isMarkdown) = (
+            details.warning, !details.warning.isEmpty, details.isMarkdown
+        )
+        form.languages = PostLanguage.options(chosen: details.language ?? "")
+        form.pictures = post.pictures.map { shown in
+            var view = Picture(shown).view
+            view.description = sent["about\(view.id)"] ?? view.description
+            return view
+        }
+        // Only its author may quote a closed post.
+        form.hasQuotePolicy = !post.visibility.isClosed
+        form.quotePolicies = QuotePolicy.choices(
+            chosen: sent["quotable"].flatMap(QuotePolicy.init) ?? post.quotePolicy, say)
+        return form
+    }
+
+    private func editPage(_ form: PostFormView, _ status: Status, _ viewer: Viewer, _ code: HTTPResponse.Status = .ok)
+        async -> Response
+    {
+        let heading = viewer.say("Edit post")
+        var view = ComposeView(
+            frame: await frame(heading, at: "/posts/\(status.id)/edit", viewer), heading: heading, form: form,
+            cancel: form.back.isEmpty ? Self.path(of: status) : nil)
+        // The form has what was typed already, and the files that came with it.
+        view.frame.sent = nil
+        view.form.hasProblems = !form.problems.isEmpty
+        view.form.problemsTitle = viewer.say("There are \(form.problems.count) problems:")
+        return page(view, template: "compose", status: code)
     }
 
     // MARK: - Earlier versions

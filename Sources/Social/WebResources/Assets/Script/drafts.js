@@ -4,10 +4,13 @@ import { memory, tabMemory } from "./texts.js";
 // messages, and one for the rest. Drafts of private and direct posts stay only as long as the tab is open.
 const account = document.querySelector(".you ul a");
 const drafts = `draft ${account ? account.pathname : ""} `;
-export const place = ({ elements: { answers, quote, to } }) => drafts + (answers?.value || (quote ? `quote-${quote.value}` : to ? "to" : ""));
+export const place = ({ elements: { answers, quote, to, whole } }) =>
+  drafts + (whole ? location.pathname : answers?.value || (quote ? `quote-${quote.value}` : to ? "to" : ""));
 const isClosed = (form) => /private|direct/.test(form.elements.visibility?.value);
 // A text that another app has shared must not replace the existing draft.
 const isShared = /[?&](text|title|url)=[^&]/.test(location.search);
+// An edit has no draft. Only its form has the field `whole`.
+const hasNoDraft = (form) => isShared || form.elements.whole;
 
 // The filled fields of a form. They include the form's key, so a post that was sent before the browser crashed is not
 // posted twice.
@@ -18,13 +21,14 @@ export const gist = (form) => place(form) + written(form).length;
 export const isPicture = ([name]) => /picture|description/.test(name);
 
 const keepTexts = (form, texts) => {
-  if (isShared) return;
+  if (hasNoDraft(form)) return;
   memory.set(place(form), isClosed(form) ? null : texts);
   tabMemory.set(place(form), isClosed(form) ? texts : null);
 };
 export const keep = (form) => {
   const fields = written(form);
-  const isBegun = form.elements.message.value.trim() || fields.some(isPicture);
+  // The names with which a reply begins are no draft yet.
+  const isBegun = !/^(@\S+ )*\s*$/.test(form.elements.message.value) || fields.some(([name, value]) => value.size || name.startsWith("part"));
   keepTexts(form, isBegun && JSON.stringify(fields.filter((field) => !isPicture(field))));
 };
 
@@ -37,8 +41,8 @@ const album = async (name, act) => {
   }
 };
 // Stores the draft's pictures, or deletes them if `isGone` says that they are posted.
-export const keepPictures = (form, isGone) => isShared || album(place(form), (cache, url) => {
-  if (isGone || isClosed(form)) return cache.delete(url);
+export const keepPictures = (form, isGone) => hasNoDraft(form) || album(place(form), (cache, url) => {
+  if (isGone || isClosed(form) || !written(form).some(([, value]) => value.size)) return cache.delete(url);
   const data = new FormData(form);
   // Do not store the form's token, which must not outlive the page.
   data.delete("token");
@@ -61,4 +65,6 @@ document.addEventListener("submit", ({ target }) => {
     for (const name of storage.names()) if (name.startsWith(drafts)) storage.set(name, null);
   }
   album("", () => caches.delete("drafts"));
+  // The server ends the push subscription. Notifications that are already shown go, too.
+  navigator.serviceWorker?.controller?.postMessage("signed out");
 });

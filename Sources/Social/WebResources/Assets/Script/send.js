@@ -1,13 +1,14 @@
 import { all, make, parse, problem, say, tabMemory } from "./texts.js";
-import { forget, gist, isPicture, keep } from "./drafts.js";
-import { fill, prepare, write } from "./compose.js";
+import { forget, gist, keep, keepPictures } from "./drafts.js";
+import { tell, undescribed, whenAdded, withUploads } from "./attachments.js";
+import { textBoxes } from "./names.js";
+import { prepare } from "./form.js";
 import { follow } from "./live.js";
 import { look } from "./lost.js";
 import { ask, delay, pause } from "./retries.js";
 import { goTo, load, renew } from "./renew.js";
 
-// Shows the status of sending in the form.
-const tell = (form, ...words) => form.querySelector(".sending").replaceChildren(...words);
+const typed = (form) => textBoxes(form).map(({ value }) => value);
 
 // Waits until a server responds again, or the user continues at another one: see elsewhere.js. The user may keep
 // writing meanwhile. `reason` is the heading of the server's refusal, if there is one.
@@ -31,9 +32,11 @@ const wait = async (form, time, reason) => {
 
 const deliver = async (form) => {
   for (let failures = 0; form.ariaBusy; failures += 1) {
-    const data = new FormData(form);
-    const written = form.elements.message.value;
-    const hasPictures = all("input[type=file]", form).some((input) => input.files.length > 0);
+    const data = await withUploads(form);
+    if (!data) return { lostFile: true };
+    if (!form.ariaBusy) break;
+    const written = typed(form);
+    const hasPictures = [...data.values()].some((value) => value.size);
     // A retry gets a longer timeout, because the line may only be slow. Pictures may take very long, so they get none.
     const timeout = hasPictures ? 0 : failures ? 60000 : 15000;
     let reply = null;
@@ -55,11 +58,77 @@ const deliver = async (form) => {
   return {};
 };
 
-const put = (form, page) => {
-  const next = document.importNode(page.getElementById("compose"), true);
+const put = (form, source) => {
+  const next = document.importNode(source, true);
   form.replaceWith(next);
   prepare(next);
   return next;
+};
+
+// Reminds the author of a missing description, once for each form. Returns whether it did.
+const remind = (form) => {
+  const box = undescribed(form);
+  if (!box || form.dataset.reminded) return false;
+  form.dataset.reminded = "yes";
+  const button = make("button", { type: "button", className: "button small plain" }, say("Continue without"));
+  button.addEventListener("click", () => form.requestSubmit());
+  tell(form, say("Add a description for people who cannot see or hear it?"), " ", button);
+  box.addEventListener("input", () => button.isConnected && tell(form), { once: true });
+  box.focus();
+  return true;
+};
+
+const showPosted = async (form, address, written) => {
+  await forget(form);
+  // Text that the user typed in the meantime comes back in the next form, and becomes a post of its own.
+  const later = typed(form).filter((text, number) => text !== written[number]);
+  if (later[0] && form.elements.whole) return form.requestSubmit();
+  if (later[0]) {
+    textBoxes(form).forEach((box, number) => { box.value = later[number] || ""; });
+    form.elements.key.value = "";
+    keep(form);
+  }
+  const { pathname, search, hash } = new URL(address, location);
+  if (pathname + search !== location.pathname + location.search) return location.assign(address);
+  const now = await load(location).catch(() => null);
+  if (!now?.getElementById(form.id)) {
+    // The server may be newer than this page, or gone again. The post exists, so the form must not look unsent.
+    location.hash = hash;
+    return location.reload();
+  }
+  const empty = put(form, now.getElementById(form.id));
+  renew(now);
+  follow();
+  const post = document.getElementById(hash.slice(1));
+  // The list may not show this kind of post.
+  if (!post) tell(empty, say("Posted"));
+  if (later[0] || empty.elements.to) empty.elements.message.focus();
+  else if (document.activeElement === document.body) goTo(post);
+};
+
+// The form stays, with its files and its texts. It takes the problems, and the fields that the server has changed.
+const showRefusal = async (form, page) => {
+  const problems = page.querySelector("form .problems");
+  if (!problems) return tell(form, problem(page) || page.body.textContent);
+  const next = problems.closest("form");
+  await forget(form);
+  if ("rest" in next.dataset) {
+    // The rest of a thread becomes the draft of a reply to its last published post.
+    next.id = form.id;
+    return put(form, next).querySelector(".problems").focus();
+  }
+  for (const name of ["key", "token", "answers", "quote"]) {
+    const [own, sent] = [form.elements[name], next.elements[name]];
+    if (own && sent) own.value = sent.value;
+    else (name === "quote" ? own?.closest("div") : own)?.remove();
+  }
+  for (const field of all("[name]", form)) field.ariaInvalid = next.elements[field.name]?.ariaInvalid ?? null;
+  if (form.elements.topic?.ariaInvalid) form.querySelector("[data-opens=options]").checked = true;
+  keep(form);
+  keepPictures(form);
+  form.querySelector(".problems")?.remove();
+  form.prepend(problems);
+  problems.focus();
 };
 
 document.addEventListener("submit", async (event) => {
@@ -67,55 +136,27 @@ document.addEventListener("submit", async (event) => {
   if (!form.matches(".post-form")) return;
   event.preventDefault();
   if (form.ariaBusy) return;
-  form.ariaBusy = "true";
+  const line = form.querySelector(".sending");
   tell(form);
-  // Pictures take a while.
-  const slow = setTimeout(() => {
-    if (!form.querySelector(".sending").textContent) tell(form, make("progress", { ariaLabel: say("Sending") }));
-  }, 500);
-  const { reply, page, written } = await deliver(form);
+  await whenAdded();
+  // The line may now say that a file was refused. A post that is sent again after a reload needs no reminder.
+  if (form.ariaBusy || line.textContent || event.submitter && remind(form)) return;
+  form.ariaBusy = "true";
+  const bar = make("progress", { ariaLabel: say("Sending") });
+  const slow = setTimeout(() => line.textContent || tell(form, bar), 500);
+  const { reply, page, written, lostFile } = await deliver(form);
   clearTimeout(slow);
   form.ariaBusy = null;
   tabMemory.set("sending", null);
+  if (lostFile) return bar.remove();
   tell(form);
   if (!reply) return tell(form, say("You continued on another server. If your post is not there, press Post."));
-  const { value } = form.elements.message;
   // Servers of earlier versions redirect.
   const address = reply.headers.get("Location") || reply.redirected && reply.url;
-  if (address) {
-    await forget(form);
-    if (value !== written) {
-      // Text that the user typed in the meantime comes back in the next form, and becomes a post of its own.
-      form.elements.key.value = "";
-      keep(form);
-    }
-    const { pathname, search, hash } = new URL(address, location);
-    if (pathname + search !== location.pathname + location.search) return location.assign(address);
-    let now = null;
-    try {
-      now = await load(location);
-    } catch {
-      // The server may be newer than this page, or gone again. The post exists, so the form must not look unsent.
-      location.hash = hash;
-      return location.reload();
-    }
-    const empty = put(form, now);
-    renew(now);
-    follow();
-    const post = document.getElementById(hash.slice(1));
-    // The list may not show this kind of post.
-    if (!post) tell(empty, say("Posted"));
-    if (value !== written || empty.elements.to) write();
-    else if (document.activeElement === document.body) goTo(post);
-    return;
-  }
-  const next = page.getElementById("compose");
-  if (!next) return tell(form, problem(page) || page.body.textContent);
-  next.elements.message.value = value;
-  // Servers keep no pictures for somebody who is signed out.
-  const isLost = reply.status === 403 && !next.elements.media;
-  const pictures = [...new FormData(form)].filter((field) => isLost && isPicture(field) && field[1].size !== 0);
-  const again = put(form, page);
-  await fill(again, pictures);
-  again.querySelector(".problems").focus();
+  return address ? showPosted(form, address, written) : showRefusal(form, page);
+});
+
+// A post that waits for its video is sent only while the page is open.
+addEventListener("beforeunload", (event) => {
+  if (document.querySelector(".post-form[aria-busy] .upload progress")) event.preventDefault();
 });

@@ -1,5 +1,7 @@
 // The script's texts in the reader's language. The English texts are the keys: see `ScriptTexts`.
-const texts = JSON.parse(document.body.dataset.texts || "{}");
+const texts = {};
+export const learnTexts = (element) => Object.assign(texts, JSON.parse(element.dataset.texts || "{}"));
+learnTexts(document.body);
 export const { lang, dir } = document.documentElement;
 const plural = new Intl.PluralRules(lang);
 

@@ -28,3 +28,28 @@ self.addEventListener("fetch", (event) => {
   };
   event.respondWith(show());
 });
+
+// The server pushes notifications in the format of `PushText`.
+self.addEventListener("push", (event) => {
+  const { title, body, icon, path, preferred_locale: lang, notification_id: tag } = event.data.json();
+  event.waitUntil(self.registration.showNotification(title, { body, icon, lang, tag, data: path }));
+});
+
+const clear = async () => {
+  for (const notification of await self.registration.getNotifications()) notification.close();
+  await (await self.registration.pushManager.getSubscription())?.unsubscribe();
+};
+self.addEventListener("message", (event) => {
+  if (event.data === "signed out") event.waitUntil(clear());
+});
+
+// A window that shows another page stays as it is, because somebody may be writing there.
+const visit = async (path) => {
+  const address = location.origin + path;
+  const same = (await self.clients.matchAll({ type: "window" })).find(({ url }) => url === address);
+  return same ? (await same.focus()).navigate(address) : self.clients.openWindow(address);
+};
+self.addEventListener("notificationclick", (event) => {
+  event.notification.close();
+  event.waitUntil(visit(event.notification.data || "/notifications"));
+});

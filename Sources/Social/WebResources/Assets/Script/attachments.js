@@ -1,0 +1,188 @@
+import { all, make, say } from "./texts.js";
+import { paint, shrink } from "./pictures.js";
+import { upload } from "./uploads.js";
+
+// Shows a message above the form's buttons.
+export const tell = (form, ...words) => form.querySelector(".sending").replaceChildren(...words);
+
+const fileFields = (form) => all("[type=file]", form);
+const chosenFields = (form) => fileFields(form).filter((input) => input.files[0]);
+export const countAttached = (form) => chosenFields(form).length + all("[name=media]:checked", form).length;
+const descriptionOf = (input) => input.closest(".attached").querySelector("textarea");
+export const undescribed = (form) => [...all("[name=media]:checked", form), ...chosenFields(form)].map(descriptionOf).find((box) => !box.value.trim());
+const isPlayed = (file) => /^(video|audio)\//.test(file.type) || /\.(mov|mkv|m4[av]|opus|flac)$/i.test(file.name);
+const changed = (form) => form.dispatchEvent(new Event("input"));
+const refuse = (form, file, reason) => form.querySelector(".sending").append(make("bdi", {}, file.name), ": ", reason, " ");
+
+// The upload of each field's file. Servers delete an unused file after an hour.
+const uploads = new WeakMap();
+const uploadLifetime = 50 * 60000;
+// Files are added one after the other, and sending waits for them.
+let adding = Promise.resolve();
+export const whenAdded = () => adding;
+
+const setFile = (input, file, ...thumbnail) => {
+  const [slot, list] = [input.parentNode, new DataTransfer()];
+  uploads.get(input)?.stop.abort();
+  uploads.delete(input);
+  if (file) list.items.add(file);
+  input.files = list.files;
+  slot.hidden = !file;
+  slot.querySelector(".thumbnail").replaceChildren(...thumbnail);
+  slot.querySelector(".upload").replaceChildren();
+  changed(input.form);
+  input.form.dispatchEvent(new Event("change"));
+};
+
+const startUpload = (input) => {
+  const { form, files: [file], parentNode: slot } = input;
+  const [known, token] = [uploads.get(input), form.elements.token.value];
+  if (known && known.token === token && Date.now() < known.end) return known.result;
+  const [stop, line] = [new AbortController(), slot.querySelector(".upload")];
+  const bar = make("progress", { value: 0, ariaLabel: say("Uploading…") });
+  line.replaceChildren(bar, bar.ariaLabel);
+  const result = upload(file, token, stop.signal, (share) => {
+    if (share >= 0) bar.value = share;
+    else line.replaceChildren(make("progress", { ariaLabel: say("Converting…") }), say("Converting…"));
+  }).then((state) => {
+    if (stop.signal.aborted) return { problem: true };
+    line.replaceChildren();
+    if (!state.id) uploads.delete(input);
+    if (state.thumbnail) slot.querySelector(".thumbnail:empty")?.append(make("img", { src: state.thumbnail, alt: "" }));
+    if (state.problem) {
+      setFile(input, null);
+      refuse(form, file, state.problem);
+    }
+    return state;
+  });
+  uploads.set(input, { stop, token, result, end: Date.now() + uploadLifetime });
+  return result;
+};
+
+// Waits for the uploads, and returns the form's data with their ids. Returns nothing if a file was refused or removed.
+export const withUploads = async (form) => {
+  const inputs = chosenFields(form);
+  const states = await Promise.all(inputs.map(startUpload));
+  if (states.some((state) => state.problem) || inputs.some((input) => !input.files[0])) return null;
+  const data = new FormData(form);
+  // If one upload failed, all files go with the form, so that they keep their order.
+  if (!states.every(({ id }) => id)) return data;
+  inputs.forEach((input, number) => {
+    const [{ id }, { name, value }] = [states[number], descriptionOf(input)];
+    data.delete(input.name);
+    data.delete(name);
+    data.append("media", id);
+    data.set(`about${id}`, value);
+  });
+  return data;
+};
+
+// Returns the file as it will be sent, and its thumbnail if the browser can read it.
+const readPicture = async (input, file) => {
+  const bitmap = !isPlayed(file) && await createImageBitmap(file).catch(() => null);
+  return bitmap ? [await shrink(file, bitmap, input), paint(bitmap, 320)] : [file];
+};
+
+// Puts a draft's file back. It is uploaded only with the post, and not by each page that shows the draft.
+export const restoreFile = async (input, file) => setFile(input, ...await readPicture(input, file));
+
+// The reason why the server would refuse a file, as far as the browser can tell.
+const objection = (input, file) => {
+  const panel = input.closest("[data-panel]");
+  const [{ form }, videoBytes] = [input, Number(panel.dataset.video)];
+  const most = isPlayed(file) || !file.type && videoBytes ? videoBytes : Number(input.dataset.most);
+  if (!most) return say("This site takes no video or audio.");
+  if (file.type && !file.type.startsWith("image/") && !isPlayed(file)) return `${say("This kind of file cannot be posted.")} ${panel.lastElementChild.textContent}`;
+  if (file.size > most) return say("This file is too large. The limit is {1} MB.", most >> 20);
+  if (form.querySelector("[data-opens=poll]:checked")) return say("A post can have pictures or a poll, but not both.");
+  const isMixed = countAttached(form) > 0 && [file, ...chosenFields(form).map(({ files }) => files[0])].some(isPlayed);
+  return isMixed ? say("A video or audio file must be the only attachment.") : "";
+};
+
+const addFile = async (form, original) => {
+  const most = Number(form.querySelector("[data-count]").dataset.count);
+  const input = fileFields(form).find(({ files }) => !files[0]);
+  if (!input || countAttached(form) >= most) return refuse(form, original, say("A post has at most {1} attachments.", most));
+  const [file, ...thumbnail] = await readPicture(input, original);
+  const reason = objection(input, file);
+  if (reason) return refuse(form, original, reason);
+  setFile(input, file, ...thumbnail);
+  startUpload(input);
+};
+
+const addFiles = (form, files) => {
+  tell(form);
+  form.classList.add("open");
+  for (const file of files) adding = adding.then(() => addFile(form, file)).catch((error) => refuse(form, file, error.message));
+};
+
+const removeButton = (form, number, remove) => {
+  const button = make("button", { type: "button", className: "tool", title: say("Remove"), ariaLabel: say("Remove attachment {1}", number) }, "×");
+  button.addEventListener("click", () => {
+    remove();
+    form.querySelector("[data-attach]").focus();
+  });
+  return button;
+};
+
+// Turns a file field into a row with a thumbnail, which stays hidden until it has a file.
+const prepareSlot = (input, number) => {
+  const { form, parentNode: slot, nextElementSibling: line } = input;
+  const { id, name, value, maxLength, dir, placeholder, ariaLabel } = line;
+  const box = make("textarea", { id, name, value, maxLength, dir, placeholder, ariaLabel });
+  line.replaceWith(make("span", { className: "thumbnail" }), box, removeButton(form, number, () => {
+    box.value = "";
+    setFile(input, null);
+  }), make("div", { className: "upload", role: "status" }));
+  Object.assign(slot, { className: "attached", hidden: true });
+  Object.assign(input, { multiple: true, hidden: true });
+  const takeChosen = () => {
+    const files = [...input.files];
+    setFile(input, null);
+    addFiles(form, files);
+  };
+  input.addEventListener("change", takeChosen);
+  // The user may have chosen a file before this script was loaded.
+  if (input.files[0]) takeChosen();
+};
+
+// Lets the user choose, drop or paste files, each with its description beside it.
+export const prepareAttachments = (form) => {
+  const tool = form.querySelector("[data-opens=files]")?.parentNode;
+  if (!tool) return;
+  const hint = form.querySelector("[data-panel=files] > p");
+  const button = make("button", { type: "button", className: "tool", ariaLabel: tool.title, title: hint.textContent }, tool.lastChild);
+  button.dataset.attach = "";
+  hint.hidden = true;
+  tool.replaceWith(button);
+  button.addEventListener("click", () => {
+    // People whose chooser offers no videos must learn why.
+    hint.hidden = Boolean(hint.parentNode.dataset.video);
+    fileFields(form).find(({ files }) => !files[0])?.click();
+  });
+  const kept = all(".keep", form);
+  kept.forEach((label, number) => {
+    label.hidden = true;
+    label.after(removeButton(form, number + 1, () => {
+      label.parentNode.remove();
+      changed(form);
+    }));
+  });
+  fileFields(form).forEach((input, number) => prepareSlot(input, kept.length + number + 1));
+
+  form.addEventListener("paste", (event) => {
+    const { types, files } = event.clipboardData;
+    // Text that was copied in another program may come with a picture of itself.
+    if (types.includes("text/plain") || !files[0]) return;
+    event.preventDefault();
+    addFiles(form, files);
+  });
+  for (const kind of ["dragover", "dragleave", "drop"]) {
+    form.addEventListener(kind, (event) => {
+      if (!event.dataTransfer.types.includes("Files")) return;
+      event.preventDefault();
+      form.classList.toggle("dropping", kind === "dragover");
+      if (kind === "drop") addFiles(form, event.dataTransfer.files);
+    });
+  }
+};

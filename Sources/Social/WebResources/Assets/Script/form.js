@@ -1,0 +1,104 @@
+import { all, learnTexts, memory, tabMemory } from "./texts.js";
+import { gist, isPicture, keep, keepPictures, keptPictures, keptTexts, place } from "./drafts.js";
+import { write } from "./compose.js";
+import { ownServers } from "./elsewhere.js";
+import { showLimit } from "./counter.js";
+import { prepareAttachments, restoreFile } from "./attachments.js";
+import { openFilled, prepareTools } from "./tools.js";
+import { prepareEmoji, textBoxes } from "./names.js";
+
+const grow = (box) => {
+  if (CSS.supports("field-sizing", "content")) return;
+  box.style.height = "auto";
+  box.style.height = `${box.scrollHeight + 2}px`;
+};
+
+const fill = async (form, fields) => {
+  for (const [name, value] of fields) {
+    const field = form.elements[name];
+    if (!field || value.size) continue;
+    if (field.type === "checkbox") field.checked = true;
+    else field.value = value;
+  }
+  if (fields[0]) {
+    form.classList.add("open");
+    openFilled(form);
+  }
+  for (const box of textBoxes(form).toReversed()) {
+    showLimit(box);
+    grow(box);
+  }
+  form.dispatchEvent(new Event("input"));
+  for (const [name, value] of fields) if (value.size && form.elements[name]) await restoreFile(form.elements[name], value);
+};
+
+const watchFields = (form) => {
+  for (const kind of ["input", "focusin"]) {
+    form.addEventListener(kind, ({ target }) => {
+      // The form stays open. Otherwise a button could move just as the user presses it.
+      if (target !== form) form.classList.add("open");
+      if (textBoxes(form).includes(target)) showLimit(target);
+      if (target.type === "textarea") grow(target);
+    });
+  }
+  form.addEventListener("input", () => keep(form));
+  form.addEventListener("change", ({ target }) => {
+    if (target === form || target.name === "visibility" || isPicture([target.name])) keepPictures(form);
+  });
+  form.addEventListener("keydown", (event) => {
+    const { key, target, ctrlKey, metaKey, isComposing } = event;
+    if (key !== "Enter" || isComposing) return;
+    if (ctrlKey || metaKey) form.querySelector("[type=submit]").click();
+    // Enter alone would send a post that is half written.
+    if (!target.matches("input:not([name=user])")) return;
+    event.preventDefault();
+    if (target.type === "checkbox" && !ctrlKey && !metaKey) target.click();
+  });
+};
+
+const prepared = new WeakSet();
+export const prepare = async (form) => {
+  if (prepared.has(form)) return;
+  prepared.add(form);
+  learnTexts(form.querySelector("[data-texts]"));
+  const { message, user, media, whole } = form.elements;
+  prepareAttachments(form);
+  prepareTools(form);
+  prepareEmoji(form);
+  watchFields(form);
+  if (form.contains(document.activeElement) || message.value !== message.defaultValue) form.classList.add("open");
+  if (message.value === message.defaultValue) message.selectionStart = message.value.length;
+  // On a site without accounts, fill in the name that was last used in this browser.
+  if (user) {
+    user.value ||= memory.get("user") || "";
+    form.addEventListener("submit", () => memory.set("user", user.value));
+  }
+  // The form of a reply may begin with the names of its recipients, and still counts as new.
+  const isNew = /^(@\S+ )*$/.test(message.value) && !media && !whole;
+  fill(form, isNew ? keptTexts(place(form)) : []);
+  if (!isNew) return;
+  await fill(form, await keptPictures(place(form)));
+  // The page was reloaded before it could send the post. Send it now if the draft is complete.
+  if (tabMemory.get("sending") === gist(form)) form.requestSubmit();
+};
+const prepareAll = () => all(".post-form").forEach(prepare);
+prepareAll();
+new MutationObserver(prepareAll).observe(document.body, { childList: true, subtree: true });
+
+// A page that another server of the cluster has opened asks that one for the draft: see elsewhere.js.
+const { opener } = window;
+if (opener) {
+  const form = document.querySelector(".post-form");
+  // Ask only once. Otherwise, the draft would come back after it was posted here.
+  window.opener = null;
+  for (const server of ownServers) opener.postMessage(place(form), server);
+  addEventListener("message", async ({ data, origin, source }) => {
+    if (source !== opener || !ownServers.includes(origin) || !data[0]) return;
+    const { message, whole } = form.elements;
+    const own = message.value;
+    await fill(form, data);
+    // A draft that was written at this server before stays below the new text.
+    if (!whole && !message.value.startsWith(own)) fill(form, [["message", `${message.value}\n\n${own}`]]);
+    write();
+  });
+}

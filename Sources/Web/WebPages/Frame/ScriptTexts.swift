@@ -1,0 +1,18 @@
+import Localization
+import MicroblogHTTP
+import TupleJSON
+
+/// The texts for a script. It asks for them with `say("New posts")`, and finds them on the page.
+enum ScriptTexts {
+    static func json(of script: Asset = .script, in language: Language) -> String {
+        let calls = String(decoding: script.bytes, as: UTF8.self).split(separator: "say(\"").dropFirst()
+        let keys = Set(calls.map { String($0.prefix { $0 != "\"" }) })
+        let texts = Languages.texts(language.code).filter { keys.contains($0.key) }
+        return JSON.object(
+            texts.sorted { $0.key < $1.key }.map { text in
+                let forms = text.value.sorted { $0.key.rawValue < $1.key.rawValue }
+                return .init(text.key, .object(forms.map { .init($0.key.rawValue, .string($0.value)) }))
+            }
+        ).text
+    }
+}

@@ -1,0 +1,125 @@
+import Microblog
+import MicroblogHTTP
+import Sodium
+import TupleSpace
+
+/// The content of a post form that was sent.
+struct EnteredPost: Sendable {
+    /// The most posts that one form makes.
+    static let threadLength = 10
+
+    var key: String
+    var back: String
+    var user: String
+    var topic: String
+    var message: String
+    /// The texts of the following posts of a thread.
+    var parts: [String]
+    /// The number of earlier posts of the same form.
+    private(set) var place = 0
+    /// The post that it replies to, if any.
+    var answers: TupleID?
+    var warning: String
+    var visibility: Visibility
+    /// Nil if the form does not say it, as in earlier versions.
+    var language: String?
+    /// The id of the post that it quotes, if any.
+    var quotes: TupleID?
+    /// The same post, if the user may quote it.
+    var quoted: Status?
+    var quotePolicy: QuotePolicy
+    var replyPolicy: QuotePolicy
+    var isMarkdown: Bool
+    /// The field with the recipients of a private message; nil for other posts.
+    var to: String?
+    /// The recipients who have an account.
+    var recipients: [AccountName] = []
+    var pictures: [Picture] = []
+    /// The descriptions of pictures that the server does not have, by the numbers of their fields.
+    var descriptions: [Int: String]
+    var poll: PollDraft
+    var schedule: EnteredTime
+
+    /// If the form does not say who can read the post, as in earlier versions, the author's default applies.
+    init(_ form: Parameters, _ viewer: Viewer) {
+        func value(_ name: String) -> String { form[name] ?? "" }
+        (key, back, to) = (value("key"), value("back"), form["to"])
+        (user, topic, warning) = (
+            Self.trimmed(value("user")), Self.trimmed(value("topic")), Self.trimmed(value("warning"))
+        )
+        message = PostRules.plain(message: value("message"))
+        parts = (2...Self.threadLength).map { PostRules.plain(message: value("part\($0)")) }
+            .filter { !$0.allSatisfy(\.isWhitespace) }
+        answers = UInt64(value("answers")).map(TupleID.init)
+        visibility = Visibility(rawValue: value("visibility")) ?? viewer.visibility
+        language = value("language").isEmpty ? nil : value("language")
+        quotes = UInt64(value("quote")).map(TupleID.init)
+        quotePolicy = QuotePolicy(rawValue: value("quotable")) ?? viewer.quotePolicy
+        replyPolicy = QuotePolicy(rawValue: value("replies")) ?? .everybody
+        isMarkdown = value("markdown") == "yes"
+        (descriptions, poll) = (WebPages.descriptions(form), PollDraft(form))
+        schedule = EnteredTime(time: value("time"), zone: value("zone"))
+    }
+
+    private static func trimmed(_ text: String) -> String {
+        String(text.drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed())
+    }
+
+    /// The topic that the user typed, or else the one that the message names.
+    var usedTopic: String { topic.isEmpty ? Post.usualTopic(of: message) : topic }
+
+    /// The message with the names of the recipients, as apps write them, too.
+    var text: String { Self.mentioning(recipients, in: message) }
+
+    /// Whether a video or sound is still being converted.
+    var isProcessing: Bool { pictures.contains(where: \.isProcessing) }
+
+    static func names(in text: String) -> [AccountName] {
+        MessagePart.parts(of: text).compactMap { part in
+            switch part {
+            case .mention(let name): AccountName(name)
+            case .handle(let name, let host): AccountName("\(name)@\(host)")
+            default: nil
+            }
+        }
+    }
+
+    /// Puts the names that a text lacks before it.
+    static func mentioning(_ people: [AccountName], in text: String) -> String {
+        var named = Set(names(in: text).map(\.key))
+        return people.filter { named.insert($0.key).inserted }.map { "@\($0) " }.joined() + text
+    }
+
+    /// The rest of the thread, as a form that replies to this post. Its key follows from this one's, so each part is posted once, whether the
+    /// whole form is sent again or only the rest.
+    func rest(after id: TupleID) -> EnteredPost? {
+        guard !parts.isEmpty else { return nil }
+        var rest = self
+        rest.message = rest.parts.removeFirst()
+        (rest.answers, rest.place) = (id, place + 1)
+        (rest.quotes, rest.quoted, rest.pictures, rest.descriptions, rest.poll) = (nil, nil, [], [:], PollDraft())
+        if WebPages.isKey(key) { rest.key = Asset.digest(of: Array(key.utf8)) }
+        return rest
+    }
+
+    var idempotencyKey: IdempotencyKey? {
+        guard WebPages.isKey(key) else { return nil }
+        var fields = [user, topic, message, answers?.description ?? "", warning]
+        fields.append(visibility == .public ? "" : visibility.rawValue)
+        // Most posts have none of the following. Servers of all versions compute the same digest for them.
+        if let quoted { fields.append("quote \(quoted.original.id)") }
+        fields += poll.fields
+        if let to { fields.append(to) }
+        if schedule.isSet { fields.append("at \(schedule.text)") }
+        if isProcessing { fields.append("processing") }
+        var hash = SHA256()
+        // Hash the length before each field, so that two different forms never give the same text.
+        for field in fields { hash.update(Array("\(field.utf8.count):\(field)".utf8)) }
+        // Hash the pictures' content, because a picture that is sent again gets another id.
+        for picture in pictures {
+            let description = picture.image.description
+            hash.update(picture.digest + Array("\(description.utf8.count):\(description)".utf8))
+        }
+        return IdempotencyKey(key: "web-\(key)", digest: hash.finalize())
+    }
+}
