@@ -122,7 +122,7 @@ def come_by_phone(context, invitation, album):
     expect(paula.locator("#message")).to_be_focused()
     paula.locator("#message").fill("Two views of the harbour #boats")
     with paula.expect_file_chooser() as chooser:
-        paula.locator("#compose summary", has_text="Pictures").click()
+        paula.get_by_role("button", name="Attach").click()
     chooser.value.set_files([{"name": f"{seed}.bmp", "mimeType": "image/bmp", "buffer": bitmap(300, 200, seed)} for seed in (3, 5)])
     expect(paula.get_by_role("button", name="Remove")).to_have_count(2)
     for number, words in ((1, "The pier at sunrise"), (2, "Gulls on the mast")):
@@ -135,7 +135,7 @@ def come_by_phone(context, invitation, album):
     album.add(paula, "phone-home", "Phone: back at home, with the new post")
 
     paula.locator("#message").fill("Cake after the concert?")
-    paula.locator("#compose summary", has_text="Poll").click()
+    paula.get_by_role("checkbox", name="Poll").click()
     paula.locator("#option1").fill("Cake")
     paula.locator("#option2").fill("More cake")
     paula.get_by_role("button", name="Post", exact=True).click()

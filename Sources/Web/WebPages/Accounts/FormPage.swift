@@ -28,16 +28,6 @@ struct FormPage: FramedView {
         private(set) var hasChoices = false
     }
 
-    /// An action that cannot be undone. The page hides its button until the viewer opens it.
-    struct Danger: Sendable {
-        var action: String
-        var button: String
-        var token: String
-        var text: String
-        /// The page to which the action leads back.
-        var back = ""
-    }
-
     /// An answer that the page hides until the viewer opens its question.
     struct Help: Sendable {
         var question: String
@@ -64,7 +54,6 @@ struct FormPage: FramedView {
     /// Links below the form.
     var links: [Link] = []
     var help: Help?
-    var danger: Danger?
 
     struct Link: Sendable {
         var text: String
