@@ -16,7 +16,7 @@ struct Exchange {
     let peer: TestPeer
     let site: FederatedSite
     /// Changes the document that the peer serves at a path.
-    let serve: @Sendable (_ path: String, _ document: String?) -> Void
+    var serve: @Sendable (_ path: String, _ document: String?) -> Void = { _, _ in }
 
     /// Runs a site at which Bea follows Ada.
     /// - Parameter documents: those that the peer serves, by their paths.

@@ -81,7 +81,7 @@ struct NothingLostTests {
                 ? .init(502) : TestPeer.json(Self.note("https://c.example\(request.target)", by: cy))
         }
         try await FederatedSite.use(peer, hosts: hosts, store: store) { site in
-            let both = Exchange(peer: peer, site: site) { _, _ in }
+            let both = Exchange(peer: peer, site: site)
             try await peer.follow("ada", site.client)
             let activity: JSON = [
                 "type": "Create", "actor": .string(cy), "object": Self.note("https://c.example/p/1", by: cy),
