@@ -6,7 +6,7 @@ from pathlib import Path
 import requests
 from playwright.sync_api import expect, sync_playwright
 
-from browsing import PASSWORD, app_of, check_access, invite, launch, open_menu, post, set_up
+from browsing import PASSWORD, app_of, check_access, invite, launch, open_menu, post, say, set_up
 
 SECRET, HERE = sys.argv[1:3]
 SAMPLES = Path(__file__).parents[3] / "Sources/Social/WebResources/Sample"
@@ -25,7 +25,9 @@ def open_by_click(page, bob):
     page.wait_for_timeout(600)
     assert page.url == f"{HERE}/"
     words.click()
-    expect(page).to_have_url(written["url"])
+    page.wait_for_url(written["url"])
+    say(page, "Indeed")
+    expect(page.get_by_role("link", name="Reply 1")).to_be_visible()
 
 
 def use_keys(page, bob):

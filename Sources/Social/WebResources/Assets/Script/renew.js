@@ -26,7 +26,11 @@ export const renew = (page) => {
   const known = new Map(all(".posts > li", here).map((item) => [ids(item), item]));
   for (const item of all(".posts > li", there)) {
     const same = ids(item) && known.get(ids(item));
-    if (same) item.replaceWith(same);
+    if (!same) continue;
+    // The number of replies may have changed.
+    const [old, now] = [same, item].map((one) => all(".marks > a:first-child", one));
+    old.forEach((link, place) => link.replaceChildren(...now[place].childNodes));
+    item.replaceWith(same);
   }
   const form = here.querySelector(":scope > .post-form");
   const empty = there.querySelector(":scope > .post-form");
