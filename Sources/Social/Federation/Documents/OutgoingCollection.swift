@@ -31,10 +31,7 @@ package enum OutgoingCollection {
             .members([
                 "id": .string(isPage ? "\(id)?page=1" : id), "type": .string(isPage ? "CollectionPage" : "Collection"),
                 "partOf": isPage ? .string(id) : .none, "items": .list(answers),
-            ])
-        ).adding([
-            "id": .string(site.replies(to: post)), "type": "Collection", "items": .list(answers),
-        ])
+            ]))
     }
 
     /// A page of the outbox, newest first.

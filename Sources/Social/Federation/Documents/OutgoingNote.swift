@@ -94,12 +94,15 @@ package struct OutgoingNote: Sendable {
                 "sensitive": .bool(isSensitive || !warning.isEmpty), "content": .string(content),
                 "contentMap": language.map { .object([JSON.Member($0, .string(content))]) },
                 "tag": .array(tags + emoji.map(\.json)),
-                "attachment": .array(pictures.map(\.json)), "replies": OutgoingCollection.replies(to: id, at: site),
+                "attachment": .array(pictures.map(\.json)),
+                "replies": isForAll ? OutgoingCollection.replies(to: id, at: site) : .none,
                 "likes": counts.map { ["type": "Collection", "totalItems": .count($0.likes)] },
                 "shares": counts.map { ["type": "Collection", "totalItems": .count($0.boosts)] },
             ])
         ).adding(poll?.json ?? [:]).adding(interactions(at: site))
     }
+
+    private var isForAll: Bool { audience == .public || audience == .unlisted }
 
     /// Mastodon reads a warning as plain text, and GoToSocial as HTML. An invisible word joiner keeps `<rant>` from being a tag.
     private var summary: String {
@@ -115,7 +118,7 @@ package struct OutgoingNote: Sendable {
                 "canQuote": rule.json(by: author, at: site),
                 "canReply": (replyRule ?? open).json(by: author, also: mentions.map(\.id), at: site),
                 "canLike": open.json(by: author, at: site),
-                "canAnnounce": [.public, .unlisted].contains(audience) ? open.json(by: author, at: site) : .none,
+                "canAnnounce": isForAll ? open.json(by: author, at: site) : .none,
             ])
         }
         return .members([
