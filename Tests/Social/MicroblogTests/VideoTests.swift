@@ -61,6 +61,8 @@ struct VideoTests {
             var both = draft
             both.details.images.append(try await pictures.upload(Array(smallGIF().utf8), description: "", as: bob))
             await expectProblem(.invalid) { _ = try await posts.post(both, as: bob) }
+            let single = try await posts.post(draft, as: bob)
+            await expectProblem(.invalid) { try await posts.edit(single, "rowing", both.details, as: bob) }
         }
     }
 
@@ -74,6 +76,21 @@ struct VideoTests {
             try await eventually("the post is held") { try posts.scheduledPost(later.id, of: bob).isHeld }
             #expect(try await pictures.picture(id, key: nil, for: "bob") == nil)
             await expectProblem(.invalid) { _ = try await posts.post(draft, as: bob) }
+        }
+    }
+
+    @Test("a server that stops in order gives its attempt back")
+    func restart() async throws {
+        try await withUpload { _, pictures, _, draft in
+            let id = draft.details.images[0].id
+            let before = try await pictures.image(id)
+            let converter = VideoConverter(pictures: pictures, videos: try #require(pictures.videos))
+            let running = Task { await converter.run() }
+            try await eventually("the attempt is counted") { try await pictures.image(id) != before }
+            running.cancel()
+            await running.value
+            let after = try await pictures.image(id)
+            #expect(after == before || after?.isReady == true)
         }
     }
 

@@ -56,6 +56,26 @@ struct VideoProcessorTests {
         #expect(try !made.file.bytes().contains("secret".utf8))
     }
 
+    @Test("hidden footage and open GOPs are converted, and a file without a duration gets one")
+    func packets() async throws {
+        let trimmed = try await process(
+            SampleVideo.bytes("-ss 0.5 -i input -c copy", input: SampleVideo.bytes(SampleVideo.clip)))
+        #expect(!trimmed.wasPlayable && trimmed.made.probe.video?.packets == 5)
+        var probe = try VideoProbe(
+            ["codec_type=video", "width=2", "height=2", "nb_read_packets=3"].map { "streams.stream.0.\($0)\n" }.joined()
+        )
+        try probe.read(packets: Array("packet,0.0,K_\npacket,7.0,K_\npacket,6.0,__\n".utf8))
+        #expect(!probe.canBeCopied && probe.milliseconds == 7_000)
+    }
+
+    @Test("garbage in the middle is refused", arguments: ["mp4", "mkv"])
+    func garbage(fileExtension: String) async throws {
+        var bytes = try SampleVideo.bytes("-f lavfi -i testsrc2=160x90:d=1", as: fileExtension)
+        for place in bytes.count / 3..<bytes.count * 2 / 3 { bytes[place] = 0x55 }
+        let damaged = bytes
+        await #expect(throws: VideoError.unreadable) { _ = try await process(damaged) }
+    }
+
     @Test("incomplete files and playlists are refused by the probe")
     func unreadable() async throws {
         let whole = try [("", "mp4"), (" -movflags +faststart", "mp4"), ("", "mkv")].map {

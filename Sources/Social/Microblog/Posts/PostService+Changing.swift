@@ -31,6 +31,7 @@ extension PostService {
         new.topic = topic(of: post, saying: former?.words ?? old.words(of: post.message), now: words)
         try PostRules.check(user: user.name.text, topic: new.topic, message: words, limit: limit)
         try check(details)
+        if details.images.contains(where: { !old.images.map(\.id).contains($0.id) }) { try details.checkPlayers() }
         guard post.message != new.message || old != details else { return }
         let left = pictures.onlyShown(by: id, old.images.map(\.id), of: user.name)
         if post.limited != nil {

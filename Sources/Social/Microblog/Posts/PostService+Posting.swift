@@ -54,12 +54,8 @@ extension PostService {
         try PostRules.check(
             user: user.name.text, topic: topic, message: words, limit: index.read { $0.settings.site.site.postLength })
         try check(draft.details)
-        // Apps and Mastodon show only one player. An imported post still keeps all its attachments.
-        if draft.written == nil, draft.details.images.count > 1,
-            draft.details.images.contains(where: { [.video, .audio].contains($0.kind) })
-        {
-            throw BlogError(.invalid, "A video or audio file must be the only attachment of its post.")
-        }
+        // An imported post keeps all its attachments.
+        if draft.written == nil { try draft.details.checkPlayers() }
         let message = draft.details.message(draft.quoted?.added(to: words) ?? words)
         var post = Post(id: TupleID(0), user: user.name, topic: topic, message: message)
         post.limited = try await limits(of: draft, message, answering: parent)

@@ -80,6 +80,16 @@ struct VideoConverter: BlogService {
             }
         } catch let error as VideoError {
             try await pictures.changePending(id) { $0.files?.recording?.state = .failed(error) }
+        } catch is CancellationError {
+            // A rolling restart must not use up the attempts, nor wait for a cluster without a leader.
+            let refund = Task {
+                await log.attempt(to: "give back a conversion") {
+                    try await pictures.changePending(id) { $0.files?.recording = record.files?.recording }
+                }
+            }
+            let timer = Task { if await Task.pause(for: .seconds(1)) { refund.cancel() } }
+            _ = await refund.value
+            timer.cancel()
         }
     }
 }

@@ -52,8 +52,10 @@ extension PictureFile {
             [0x1a, 0x45, 0xdf, 0xa3], [0x30, 0x26, 0xb2, 0x75], [0, 0, 1, 0xba], [0, 0, 1, 0xb3],
         ]
         if (words.map { Array($0.utf8) } + signs).contains(where: { bytes.starts(with: $0) }) { return true }
+        // A transport stream begins with one of its tables. That of a camcorder has a time before each packet.
+        if [0, 4].contains(where: { place in [0x474000, 0x474011].contains(file.big(place, 3)) }) { return true }
         // MP3 without a title, and AAC.
         return bytes.first == 0xff
-            && [0xf0, 0xf1, 0xf2, 0xf3, 0xf8, 0xf9, 0xfa, 0xfb].contains(bytes.dropFirst().first)
+            && [0xe2, 0xe3, 0xf0, 0xf1, 0xf2, 0xf3, 0xf8, 0xf9, 0xfa, 0xfb].contains(bytes.dropFirst().first)
     }
 }

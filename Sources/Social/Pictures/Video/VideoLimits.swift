@@ -18,7 +18,7 @@ public enum VideoLimits {
     /// The media types that forms and apps offer.
     public static let types = [
         "video/mp4", "video/quicktime", "video/webm", "video/x-matroska", "video/ogg", "video/3gpp", "video/x-m4v",
-        "video/x-msvideo", "video/mpeg",
+        "video/x-msvideo", "video/mpeg", "video/mp2t",
         "audio/mpeg", "audio/mp3", "audio/mp4", "audio/m4a", "audio/x-m4a", "audio/aac", "audio/ogg", "audio/webm",
         "audio/flac", "audio/wav",
         "audio/x-wav", "audio/wave", "audio/3gpp", "audio/amr", "audio/aiff",

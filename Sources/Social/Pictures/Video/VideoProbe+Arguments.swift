@@ -12,7 +12,7 @@ extension VideoProbe {
     var converting: [String] {
         let bitsPerSecond = VideoLimits.bytes * 8 * 900 / (milliseconds + 2_000)
         let soundRate = min(160_000, hasVideo ? bitsPerSecond / 4 : bitsPerSecond)
-        var arguments = selection
+        var arguments = selection + ["-max_error_rate", "0.05"]
         if let audio {
             arguments += [
                 "-c:a", "aac", "-b:a", "\(soundRate)", "-ar", "48000", "-ac", audio.number("channels") == 1 ? "1" : "2",

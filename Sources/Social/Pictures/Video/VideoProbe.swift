@@ -23,8 +23,11 @@ public struct VideoProbe: Sendable {
     let video: Stream?
     let audio: Stream?
     private let container: Substring
-    /// An estimate if the file does not say it, as in recordings by browsers.
-    public let milliseconds: Int
+    public private(set) var milliseconds = 1
+    /// Recordings by browsers do not state their duration, and that of MP3 and AAC may be a guess.
+    let statesDuration: Bool
+    /// False if a copy of the streams would be flawed, whatever their codecs are.
+    var canBeCopied = true
 
     public var hasVideo: Bool { video != nil }
     public var hasSound: Bool { audio != nil }
@@ -41,6 +44,7 @@ public struct VideoProbe: Sendable {
 
     /// Whether all browsers play the streams as they are.
     public var isPlayable: Bool {
+        guard canBeCopied else { return false }
         if let audio, !["aac", "mp3"].contains(audio["codec_name"]) { return false }
         guard let video else { return true }
         return video["codec_name"] == "h264" && ["yuv420p", "yuvj420p"].contains(video["pix_fmt"]) && !video.isHDR
@@ -74,12 +78,40 @@ public struct VideoProbe: Sendable {
         guard let main = video ?? audio, main.packets > 0,
             ![video, audio].contains(where: { $0?["codec_name"] == "unknown" })
         else { throw .unreadable }
-        let seconds = Double(format["duration"]).flatMap { $0 > 0 ? $0 : nil } ?? Double(main.packets) / 25
-        let minutes = video == nil ? VideoLimits.audioMinutes : VideoLimits.videoMinutes
-        guard seconds < Double(minutes * 60 + 1), video?.packets ?? 0 <= VideoLimits.frames else { throw .tooLong }
-        milliseconds = max(1, Int(seconds * 1_000))
+        let seconds = Double(format["duration"]) ?? 0
+        statesDuration = seconds > 0 && !["mp3", "aac", "amr"].contains(container)
+        try setDuration(seconds)
         guard let video else { return }
+        guard video.packets <= VideoLimits.frames else { throw .tooLong }
         guard video.number("width") > 0, video.number("height") > 0 else { throw .unreadable }
         guard video.number("width") * video.number("height") <= VideoLimits.pixels else { throw .tooManyPixels }
+    }
+
+    var packetArguments: [String] {
+        ["-select_streams", "\((video ?? audio)?.index ?? 0)", "-of", "csv", "-show_entries", "packet=pts_time,flags"]
+    }
+
+    /// - Parameter packets: lines such as `packet,0.040000,K_`, for the main stream.
+    mutating func read(packets: [UInt8]) throws(VideoError) {
+        var (keyframe, end, discarded) = (-Double.infinity, 0.0, 0)
+        for line in packets.split(separator: UInt8(ascii: "\n")) {
+            let fields = line.split(separator: UInt8(ascii: ","))
+            guard fields.count >= 3, let time = Double(String(decoding: fields[1], as: UTF8.self)) else { continue }
+            if fields[2].contains(UInt8(ascii: "K")) { keyframe = time }
+            if fields[2].contains(UInt8(ascii: "D")) { discarded += 1 }
+            // Seeking in an open GOP needs the SEI messages that remuxing removes.
+            if time < keyframe { canBeCopied = false }
+            end = max(end, time)
+        }
+        // Lossless editors only hide what the author has cut off. AAC always begins with a few hidden packets.
+        if discarded > (hasVideo ? 0 : 3) { canBeCopied = false }
+        if !statesDuration, end > 0 { try setDuration(end) }
+    }
+
+    private mutating func setDuration(_ seconds: Double) throws(VideoError) {
+        guard seconds < Double((hasVideo ? VideoLimits.videoMinutes : VideoLimits.audioMinutes) * 60 + 1) else {
+            throw .tooLong
+        }
+        milliseconds = Int(max(1, seconds * 1_000))
     }
 }

@@ -17,7 +17,7 @@ public struct ProcessedVideo: Sendable {
 /// The functions throw a `VideoError` if the file is at fault. After other errors, a second attempt may succeed.
 public struct VideoProcessor: Sendable {
     /// No format in this list reads other files, as playlists do.
-    private static let formats = "mov,matroska,ogg,avi,asf,flv,mpeg,mpegvideo,mp3,aac,flac,wav,aiff,caf,amr"
+    private static let formats = "mov,matroska,ogg,avi,asf,flv,mpeg,mpegts,mp3,aac,flac,wav,aiff,caf,amr"
     /// Unlike pipes, these paths allow seeking. Decoders round sizes up, and a stream may grow after its first frame.
     private static let input = [
         "-v", "error", "-protocol_whitelist", "file", "-format_whitelist", formats, "-threads", "2", "-max_pixels",
@@ -48,9 +48,22 @@ public struct VideoProcessor: Sendable {
     /// - Parameter directory: the place for temporary files.
     public func probe(_ file: TemporaryFile, in directory: String) async throws -> VideoProbe {
         guard file.byteCount <= VideoLimits.bytes else { throw VideoError.tooManyBytes }
-        let report = try await run(
-            "ffprobe", Self.input + VideoProbe.arguments, file, in: directory, isConversion: false)
-        return try VideoProbe(String(decoding: report.bytes(upTo: 1 << 20), as: UTF8.self))
+        var probe = try await streams(of: file, in: directory)
+        let list = try await run("ffprobe", Self.input + probe.packetArguments, file, in: directory).output
+        // This covers all frames of a video, and the beginning and end of long audio.
+        let half = 1 << 20
+        let gap = list.byteCount > 2 * half ? [UInt8(ascii: "\n")] : []
+        try probe.read(
+            packets: list.bytes(upTo: half) + gap + list.read(at: max(half, list.byteCount - half), upTo: half))
+        return probe
+    }
+
+    private func streams(of file: TemporaryFile, in directory: String) async throws -> VideoProbe {
+        let (report, errors) = try await run("ffprobe", Self.input + VideoProbe.arguments, file, in: directory)
+        var probe = try VideoProbe(String(decoding: report.bytes(upTo: 1 << 20), as: UTF8.self))
+        // Demuxers and parsers begin their complaints like this: [h264 @ 0x55d0].
+        probe.canBeCopied = !errors.contains(" @ 0x")
+        return probe
     }
 
     /// - Parameter converts: whether to encode the streams again, which may take hours. Otherwise they must be playable.
@@ -61,10 +74,14 @@ public struct VideoProcessor: Sendable {
             -> TemporaryFile
         {
             let arguments = ["-nostdin", "-filter_threads", "2"] + Self.input + options + Self.output
-            return try await run("ffmpeg", arguments, file, in: directory, isConversion: isConversion)
+            return try await run("ffmpeg", arguments, file, in: directory, isConversion: isConversion).output
         }
         let result = try await ffmpeg(converts ? known.converting : known.remuxing, file, isConversion: converts)
-        var made = ProcessedVideo(file: result, probe: try await probe(result, in: directory))
+        var made = ProcessedVideo(file: result, probe: try await streams(of: result, in: directory))
+        // ffmpeg skips what it cannot read.
+        if known.statesDuration, made.probe.milliseconds < known.milliseconds * 9 / 10 - 100 {
+            throw VideoError.unreadable
+        }
         guard made.probe.hasVideo == known.hasVideo, made.probe.hasSound == known.hasSound else {
             throw VideoError.unreadable
         }
@@ -77,10 +94,10 @@ public struct VideoProcessor: Sendable {
         throw VideoError.unreadable
     }
 
-    /// - Returns: the program's standard output.
+    /// - Returns: the program's standard output, and the end of its standard error.
     private func run(
-        _ name: String, _ arguments: [String], _ file: TemporaryFile, in directory: String, isConversion: Bool
-    ) async throws -> TemporaryFile {
+        _ name: String, _ arguments: [String], _ file: TemporaryFile, in directory: String, isConversion: Bool = false
+    ) async throws -> (output: TemporaryFile, errors: String) {
         let sandbox = launcher.map { [$0, "video"] + (isConversion ? ["--conversion"] : []) + ["--"] } ?? []
         let words = sandbox + ["\(folder)/\(name)"] + arguments
         let result = try TemporaryFile(in: directory)
@@ -98,13 +115,17 @@ public struct VideoProcessor: Sendable {
         try Task.checkCancellation()
         guard result.byteCount <= VideoLimits.bytes else { throw VideoError.tooManyBytes }
         guard let (status, output) = ending else { throw VideoError.tooMuchWork }
-        try check(status, String(decoding: output.suffix(4_096), as: UTF8.self), of: name)
-        return result
+        let errors = String(decoding: output.suffix(4_096), as: UTF8.self)
+        try check(status, errors, of: name)
+        return (result, errors)
     }
 
     private func check(_ status: Int32, _ errors: String, of name: String) throws {
         let signal = status & 0x7f
-        guard signal == 0, status >> 8 != VideoCommand.notStarted, !errors.contains("No space left on device") else {
+        // ffmpeg ends with 255 after SIGINT or SIGTERM.
+        guard signal == 0, ![VideoCommand.notStarted, 255].contains(status >> 8),
+            !errors.contains("No space left on device")
+        else {
             let hint = signal == SIGSYS ? ". The service must allow the system call landlock_add_rule" : ""
             log("\(name) \(PictureProcess.ending(status, [])): \(String(errors.suffix(200)).debugDescription)\(hint)")
             throw PictureError.busy("This server cannot process the file now. If this happens again, tell an admin.")

@@ -17,7 +17,7 @@ extension Entities {
     func picture(_ shown: ShownPicture, isReady: Bool) -> JSON {
         let image = shown.image
         let duration: JSON = shown.milliseconds.map { ["duration": .double(Double($0) / 1_000)] } ?? [:]
-        let original = Self.size(image.width, image.height).adding(duration)
+        let original = shown.kind == .audio ? duration : Self.size(image.width, image.height).adding(duration)
         let preview =
             shown.small?.address ?? (shown.kind == .image ? shown.address : BlurredPoster.path(shown.blurhash))
         var meta: JSON = [

@@ -305,6 +305,9 @@ extension PostContent {
         if text.isEmpty, pictures.isEmpty, let quoted = quote?.status?.original.post {
             return "“\(quoted.excerpt(say))”"
         }
+        if text.isEmpty, let kind = pictures.first?.kind, [.video, .gifv, .audio].contains(kind) {
+            return kind == .audio ? say("Audio") : say("Video")
+        }
         return text.isEmpty && !pictures.isEmpty ? say("\(pictures.count) pictures") : String(text)
     }
 }
