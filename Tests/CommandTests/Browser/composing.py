@@ -56,7 +56,7 @@ def post_photos(page):
     expect(page.get_by_role("button", name="Remove")).to_have_count(4)
     page.evaluate("scrollTo(0, 0)")
     button = page.get_by_role("button", name="Post", exact=True).bounding_box()
-    assert button["y"] + button["height"] <= page.locator("header.site nav").bounding_box()["y"], button
+    assert button["y"] + button["height"] <= page.locator("#news").bounding_box()["y"], button
     page.locator("#description1").fill("First")
     say(page, "Four photos")
     expect(page.locator("#description2")).to_be_focused()

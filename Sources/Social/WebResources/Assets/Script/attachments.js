@@ -92,7 +92,7 @@ const objection = (input, file) => {
   const [{ form }, videoBytes] = [input, Number(panel.dataset.video)];
   const most = isPlayed(file) || !file.type && videoBytes ? videoBytes : Number(input.dataset.most);
   if (!most) return say("This site takes no video or audio.");
-  if (file.type && !file.type.startsWith("image/") && !isPlayed(file)) return `${say("This kind of file cannot be posted.")} ${panel.lastElementChild.textContent}`;
+  if (file.type && !file.type.startsWith("image/") && !isPlayed(file)) return `${say("This kind of file cannot be posted.")} ${panel.firstElementChild.textContent}`;
   if (file.size > most) return say("This file is too large. The limit is {1} MB.", most >> 20);
   if (form.querySelector("[data-opens=poll]:checked")) return say("A post can have pictures or a poll, but not both.");
   const isMixed = countAttached(form) > 0 && [file, ...chosenFields(form).map(({ files }) => files[0])].some(isPlayed);

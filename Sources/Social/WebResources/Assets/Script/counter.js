@@ -19,8 +19,7 @@ export const showLimit = (box) => {
   const words = left < 0 ? say("{1} characters too many", -left) : say("{1} characters left", left);
   const line = form.querySelector(".limit");
   line.classList.toggle("over", left < 0);
-  if (left < 0) line.textContent = words;
-  else line.replaceChildren(make("span", { ariaHidden: "true", title: words }, left), make("span", { className: "unseen" }, words));
+  line.replaceChildren(make("span", { ariaHidden: "true", title: words, dir: "ltr" }, left), make("span", { className: "unseen" }, words));
   box.setCustomValidity(left < 0 ? words : "");
   // Screen readers announce only the excess, and not each character before it.
   form.querySelector("[data-excess]").textContent = left < 0 ? words : "";

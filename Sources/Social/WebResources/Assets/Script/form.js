@@ -37,7 +37,10 @@ const watchFields = (form) => {
     form.addEventListener(kind, ({ target }) => {
       // The form stays open. Otherwise a button could move just as the user presses it.
       if (target !== form) form.classList.add("open");
-      if (textBoxes(form).includes(target)) showLimit(target);
+      showLimit(textBoxes(form).includes(target) ? target : form.elements.message);
+      // Browsers do not know that the dock covers a field.
+      const isCovered = target.getBoundingClientRect().bottom > form.querySelector(".dock").getBoundingClientRect().top;
+      if (isCovered && target.matches(":is(.writing, .rest) :focus-visible")) target.scrollIntoView({ block: "nearest" });
       if (target.type === "textarea") grow(target);
     });
   }
