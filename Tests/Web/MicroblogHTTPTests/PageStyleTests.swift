@@ -22,8 +22,8 @@ struct PageStyleTests {
     @Test("hides nothing by what comes last, which browsers know only at the end of a page")
     func loading() {
         // An import writes its progress to the page for a minute.
-        #expect(Asset.style.contains(".import > .progress:has(~ *){display:none}"))
-        #expect(!Asset.style.contains(":not(:last-child)"))
+        #expect(PageStyle.settings.contains(".import > .progress:has(~ *){display:none}"))
+        #expect(!(Asset.style + PageStyle.settings).contains(":not(:last-child)"))
     }
 
     @Test("is small, as every page carries it")

@@ -84,7 +84,7 @@ struct RemoteAccountPageTests {
         try await FederatedSite.use(peer) { site in
             try await peer.follow("ada", site.client)
             isRenamed.withLock { $0 = true }
-            #expect(try await peer.send("Update", actor, to: site.client).status == 202)
+            #expect(try await site.ada.get(search("@bee@b.example")).status == 303)
             let tab = "href=\"/@bee%40b.example/media\""
             #expect(try await site.ada.wait(for: tab, at: "/@bee%40b.example").contains(tab))
         }

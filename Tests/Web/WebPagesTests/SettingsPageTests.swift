@@ -188,7 +188,7 @@ struct SettingsPageTests {
             try await post("Rye, of course", answers: String(id), by: bob)
             #expect(try await !alice.get("/@bob").body.contains("Rye, of course"))
             #expect(try await alice.get("/@bob/with_replies").body.contains("Rye, of course"))
-            #expect(try await alice.get("/@bob/media").body.contains("No pictures yet."))
+            #expect(try await alice.get("/@bob/media").body.contains("No media yet."))
         }
     }
 

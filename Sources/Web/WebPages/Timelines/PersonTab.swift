@@ -30,7 +30,7 @@ enum PersonTab: Equatable, Sendable {
         switch self {
         case .posts: say("Posts")
         case .replies: say("Posts and replies")
-        case .pictures: say("Pictures")
+        case .pictures: say("Media")
         case .tagged(let topic): "#\(topic.prefix(64))"
         }
     }
@@ -38,7 +38,7 @@ enum PersonTab: Equatable, Sendable {
     func emptyText(of account: Account?, _ say: Language) -> String {
         if account?.standing == .suspended { return say("This account is suspended.") }
         if account?.remote != nil { return say("None of their posts have come here yet.") }
-        return self == .pictures ? say("No pictures yet.") : say("No posts yet.")
+        return self == .pictures ? say("No media yet.") : say("No posts yet.")
     }
 }
 

@@ -102,7 +102,7 @@ extension WebPages {
         let say = viewer.say
         let own = [Choice(value: "from:me", label: say("By me")), Choice(value: "to:me", label: say("To me"))]
         return [
-            Choice(value: "has:media", label: say("With pictures")),
+            Choice(value: "has:media", label: say("With media")),
             Choice(value: "has:link", label: say("With a link")), Choice(value: "has:poll", label: say("With a poll")),
         ] + (viewer.user == nil ? [] : own)
     }
