@@ -1,10 +1,11 @@
 #if TLS
 import Federation
 import HTTPServer
-import Synchronization
+import Microblog
 import TestReceiver
 import Testing
 import TupleJSON
+import TupleSpace
 import WebBasics
 
 @testable import TestGateway
@@ -70,23 +71,19 @@ struct RemoteAccountPageTests {
 
     @Test("the page of a renamed user has the new handle in its address")
     func renamed() async throws {
-        let id = TestPeer.id(of: "bea")
-        let isRenamed = Mutex(false)
-        let actor = try JSONText.parse(
-            TestPeer.person("bea", at: "b.example", key: "PEM").text.replacing("\"bea\"", with: "\"bee\""))
-        let link: JSON = ["rel": "self", "type": "application/activity+json", "href": .string(id)]
-        let peer = try await TestPeer.start { request, _ in
-            if request.target.contains("acct:bee@") {
-                return TestPeer.json(["subject": "acct:bee@b.example", "links": [link]], type: "application/jrd+json")
-            }
-            return request.target == "/users/bea" && isRenamed.withLock { $0 } ? TestPeer.json(actor) : nil
-        }
-        try await FederatedSite.use(peer) { site in
+        let (peer, store) = (try await TestPeer.start(), InMemoryTupleStore())
+        try await FederatedSite.use(peer, store: store) { site in
             try await peer.follow("ada", site.client)
-            isRenamed.withLock { $0 = true }
-            #expect(try await site.ada.get(search("@bee@b.example")).status == 303)
+            let (blog, id) = (Microblog(store: store), TestPeer.id(of: "bea"))
+            let running = Task { await blog.run() }
+            defer { running.cancel() }
+            try await eventually("the index has Bea") { blog.index.isReady && blog.federation.person(id: id) != nil }
+            var person = try #require(blog.federation.person(id: id))
+            (person.name, person.fetched) = ("bee@b.example", person.fetched + 1)
+            try await blog.federation.remember(person)
             let tab = "href=\"/@bee%40b.example/media\""
             #expect(try await site.ada.wait(for: tab, at: "/@bee%40b.example").contains(tab))
+            #expect(try await site.ada.get(Self.page).body.contains(tab))
         }
     }
 
