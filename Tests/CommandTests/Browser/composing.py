@@ -78,12 +78,16 @@ def post_photos(page):
 
 
 def post_thread(page):
+    """Its draft comes along to another page, which shows the draft's topic."""
+    page.goto(f"{HERE}/tags/tea")
     page.locator("#message").fill("Part 1")
+    expect(page.locator("#topic")).to_be_hidden()
     page.get_by_label("Write a thread").press("Enter")
     page.keyboard.type("Part 2")
     page.keyboard.press("Tab")
     page.keyboard.type("Part 3")
-    page.reload()
+    page.goto(f"{HERE}/")
+    expect(page.locator("#topic")).to_be_visible()
     press(page, "Post all")
     expect(page.locator("article", has_text="Part 3")).to_have_count(1)
     expect(page.locator("[name=part2]")).to_have_value("")
