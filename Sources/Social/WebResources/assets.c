@@ -127,6 +127,9 @@ static const unsigned char form_js[] = {
 static const unsigned char push_js[] = {
 #embed "Assets/Script/push.js"
 };
+static const unsigned char scripted_css[] = {
+#embed "Assets/scripted.css"
+};
 static const unsigned char worker_js[] = {
 #embed "Assets/Script/worker.js"
 };
@@ -201,6 +204,7 @@ const struct web_resource web_assets[] = {
     {"tools.js", tools_js, sizeof tools_js},
     {"form.js", form_js, sizeof form_js},
     {"push.js", push_js, sizeof push_js},
+    {"scripted.css", scripted_css, sizeof scripted_css},
     {"worker.js", worker_js, sizeof worker_js},
     {"starling-192.png", starling_192_png, sizeof starling_192_png},
     {"common-passwords.txt", common_passwords_txt, sizeof common_passwords_txt},

@@ -40,7 +40,7 @@ def type_text(page):
     box.fill("x" * 512)
     expect(page.get_by_role("status").get_by_text("12 characters too many")).to_be_attached()
     box.fill("At 12:30 :hedgeh")
-    expect(page.get_by_role("option", name="hedgehog")).to_be_visible()
+    expect(page.get_by_role("option", name="hedgehog")).to_have_css("display", "flex")
     box.press("Enter")
     for kind, size, words in (("video/mp4", 100 << 20, "The limit is 99 MB"), ("application/pdf", 9, "cannot be posted")):
         box.evaluate(GIVE, ["drop", kind, size])

@@ -1,3 +1,4 @@
+import TupleJSON
 import HTTPServer
 
 /// The page's script: the modules of `Sources/Social/WebResources/Assets/Script` in one file, without imports, comments and needless spaces.
@@ -15,10 +16,17 @@ package enum PageScript {
     /// Each form on a page names this script, but it must run only once.
     static let composer = file(
         of: composerModules,
-        before: "if(starling.hasComposer)return;starling.hasComposer=true;const{\(shared)}=starling;")
+        before: "if(starling.hasComposer)return;starling.hasComposer=true;const{\(shared)}=starling;\(scriptedStyle)")
     static let push = file(of: ["push"])
     /// The service worker's script.
     static let worker = file(of: ["retries", "worker"])
+
+    /// A statement that adds the styles of scripted.css to the page. The media rule makes them one rule.
+    private static var scriptedStyle: String {
+        let rules = PageStyle.packed(String(decoding: Resource.bytes("scripted.css"), as: UTF8.self))
+        return
+            "{const[sheet]=document.styleSheets;sheet.insertRule(\(JSON.string("@media all{\(rules)}").text),sheet.cssRules.length)}"
+    }
 
     /// The names that the post form's modules import from those of the page, with commas.
     private static let shared: String = {
