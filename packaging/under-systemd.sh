@@ -47,7 +47,7 @@ echo 'wet paper boats 77' | starling admin user create ada --role admin --operat
 site=http://127.0.0.1:7480
 token=$(curl -sS -d name=ada -d 'password=wet paper boats 77' $site/api/starling/keys | sed -E 's/.*"(key|token|access_token)":"([^"]+)".*/\2/')
 ffmpeg -nostdin -v error -f lavfi -i testsrc2=d=1 -f lavfi -i sine=d=1 -pix_fmt yuv420p10le -color_trc arib-std-b67 /tmp/hdr.mov
-ffmpeg -nostdin -v error -f lavfi -i testsrc2=d=1 -f lavfi -i sine=d=1 /tmp/playable.mov
+ffmpeg -nostdin -v error -f lavfi -i testsrc2=d=1 -f lavfi -i sine=d=1 -pix_fmt yuv420p /tmp/playable.mov
 for video in hdr playable; do
     reply=$(curl -sS -H "Authorization: Bearer $token" -F "file=@/tmp/$video.mov" $site/api/v1/media)
     echo "$reply" | grep -q '"type":"video","url":"http' || fail "the $video video was not processed: $reply"

@@ -46,6 +46,7 @@ struct VideoProcessorTests {
         arguments: [
             (SampleVideo.clip + " -c:v libvpx -s 95x63 -live 1", "webm", "video/mp4"),
             (SampleVideo.clip + " -r 1", "mp4", "video/mp4"),
+            (SampleVideo.clip + " -color_trc smpte2084", "ts", "video/mp4"),
             (SampleVideo.clip + " -map 1 -map 0 -r 1 -c:v png -metadata title=secret", "mp3", "audio/mpeg"),
             (SampleVideo.sound + " -metadata title=secret", "opus", "audio/mp4"),
             (SampleVideo.sound, "aac", "audio/mp4"),

@@ -26,7 +26,8 @@ extension VideoProbe {
         if video.isHDR {
             // The white of ordinary video is at 203 cd/m² (ITU-R BT.2408). Mobius keeps darker colours, and compresses the highlights.
             filters += [
-                "zscale=tin=\(video["color_transfer"]):min=bt2020nc:pin=bt2020:t=linear:npl=203", "format=gbrpf32le",
+                "setparams=color_trc=\(video["color_transfer"]):color_primaries=bt2020:colorspace=bt2020nc",
+                "zscale=t=linear:npl=203", "format=gbrpf32le",
                 "zscale=p=bt709",
                 "tonemap=mobius:desat=0:peak=5", "zscale=t=bt709:m=bt709:r=tv",
             ]

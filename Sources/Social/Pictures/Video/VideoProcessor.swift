@@ -116,6 +116,8 @@ public struct VideoProcessor: Sendable {
         guard result.byteCount <= VideoLimits.bytes else { throw VideoError.tooManyBytes }
         guard let (status, output) = ending else { throw VideoError.tooMuchWork }
         let errors = String(decoding: output.suffix(4_096), as: UTF8.self)
+        // The probe accepted this file, so the fault may be ours.
+        if isConversion, status >> 8 != 0 { log("a conversion failed: \(String(errors.suffix(400)).debugDescription)") }
         try check(status, errors, of: name)
         return (result, errors)
     }
