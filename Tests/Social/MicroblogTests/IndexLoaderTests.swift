@@ -67,7 +67,7 @@ struct IndexLoaderTests {
             #expect(one.notifications.map(loaded.notification) == other.notifications.map(followed.notification))
             #expect(ids(one.favourites) == ids(other.favourites) && ids(one.boosts) == ids(other.boosts))
         }
-        #expect(ids(loaded.allAnswers) == ids(followed.allAnswers))
+        #expect(ids(loaded.allReplies) == ids(followed.allReplies))
         for post in Self.posts {
             let views = [loaded, followed].map { state in
                 var answers: [UInt64] = []
@@ -90,7 +90,7 @@ struct IndexLoaderTests {
         }
         let loaded = indexes.loader.finish(at: nil)
         try compare(loaded, indexes.followed)
-        #expect(!loaded.allAnswers.isEmpty && loaded.person("ann")?.notifications.isEmpty == false)
+        #expect(!loaded.allReplies.isEmpty && loaded.person("ann")?.notifications.isEmpty == false)
         for id in UInt64(100)..<300 { #expect(loaded.facts[id]?.fields == indexes.followed.facts[id]?.fields) }
     }
 

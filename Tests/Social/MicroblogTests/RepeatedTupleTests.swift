@@ -68,8 +68,8 @@ struct RepeatedTupleTests {
         var new = beginning
         for (id, fact) in left.sorted(by: { $0.key < $1.key }) { new.change(fact, id, isPresent: true) }
         for post in Self.posts { #expect(view(post, in: old) == view(post, in: new)) }
-        #expect(old.picturedPosts == new.picturedPosts && old.allAnswers.count == new.allAnswers.count)
+        #expect(old.picturedPosts == new.picturedPosts && old.allReplies.count == new.allReplies.count)
         for (id, fact) in left { old.change(fact, id, isPresent: false) }
-        #expect(old.marks.isEmpty && old.quotes.isEmpty && old.picturedPosts.isEmpty && old.allAnswers.isEmpty)
+        #expect(old.marks.isEmpty && old.quotes.isEmpty && old.picturedPosts.isEmpty && old.allReplies.isEmpty)
     }
 }

@@ -44,7 +44,7 @@ struct WholeTransactionTests {
             let seen = await reader.value
             #expect(seen.orphans == 0)
             #expect(seen.statesSeen > 1, "the reader ran while the replies were written")
-            #expect(blog.index.read { $0.allAnswers.count } == Self.writers * Self.repliesPerWriter)
+            #expect(blog.index.read { $0.allReplies.count } == Self.writers * Self.repliesPerWriter)
         }
     }
 }

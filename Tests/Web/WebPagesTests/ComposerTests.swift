@@ -1,3 +1,5 @@
+import Gateways
+import Microblog
 import HTTPServer
 import MicroblogHTTP
 import Testing
@@ -15,6 +17,16 @@ struct ComposerTests {
             try await alice.setUp()
             try await bob.signUp(invitedBy: alice)
             try await body(alice, bob)
+        }
+    }
+
+    @Test("threads and times are offered only if every server understands them", arguments: [8, 9] as [UInt32])
+    func upgrading(level: UInt32) async throws {
+        try await withServer(configured: { $0.microblog.featureLevel = { level } }) { client in
+            let alice = TestBrowser(client, "alice")
+            try await alice.setUp()
+            let page = try await alice.get("/compose").body
+            for field in ["part2", "time"] { #expect(page.contains("name=\"\(field)\"") == (level == 9)) }
         }
     }
 

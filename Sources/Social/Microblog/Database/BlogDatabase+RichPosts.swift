@@ -5,7 +5,7 @@ extension BlogDatabase {
 
     /// Whether all servers know Markdown, rules for replies, emoji, relays, and the outbox entries of votes, quotes and pins. Older ones would drop
     /// them.
-    var knowsRichPosts: Bool { featureLevel() >= Self.richPostsLevel }
+    package var knowsRichPosts: Bool { featureLevel() >= Self.richPostsLevel }
 
     func requireRichPosts() throws(BlogError) {
         guard knowsRichPosts else {

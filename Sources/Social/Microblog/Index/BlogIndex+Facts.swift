@@ -183,7 +183,7 @@ extension BlogIndex.State {
         answer post: UInt64, by name: AccountName, to parent: (post: UInt64, author: AccountName)
     ) {
         marks.set(answer: post, to: parent.post, isPresent: true)
-        allAnswers.insert(post)
+        allReplies.insert(post)
         if limited[post]?.isBackfilled ?? false { return }
         // The parent's author is notified even if the parent is deleted by now.
         notify(author(ofPost: parent.post) ?? parent.author, .init(id: post, kind: .mention, from: name, post: post))
@@ -191,7 +191,7 @@ extension BlogIndex.State {
 
     private mutating func disconnect(answer post: UInt64, from parent: (post: UInt64, author: AccountName)) {
         marks.set(answer: post, to: parent.post, isPresent: false)
-        allAnswers.remove(post)
+        allReplies.remove(post)
         retract(author(ofPost: parent.post) ?? parent.author, post, only: .mention)
     }
 }

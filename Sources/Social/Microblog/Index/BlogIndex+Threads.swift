@@ -151,7 +151,7 @@ extension BlogIndex.State {
         // Look at the newest replies of all threads, because a long thread has more posts than were written since its
         // page was made.
         var (found, known, rest, steps) = ([UInt64](), [post: true], StatusPage.lookedAt, Self.longestWalk)
-        allAnswers.forEach(above: max(post, last), newestFirst: true) { answer in
+        allReplies.forEach(above: max(post, last), newestFirst: true) { answer in
             guard found.count < Self.newAnswers, rest > 0 else { return false }
             rest -= 1
             if isBelow(post, answer, &known, &steps), isListed(answer), author(ofPost: answer) != reader {
@@ -166,7 +166,7 @@ extension BlogIndex.State {
     func newestAnswer(for reader: AccountName?) -> UInt64? {
         let canRead = canRead(reader)
         var (newest, rest) = (UInt64?.none, StatusPage.lookedAt)
-        allAnswers.forEach(newestFirst: true) { answer in
+        allReplies.forEach(newestFirst: true) { answer in
             if canRead(answer) { newest = answer }
             rest -= 1
             return newest == nil && rest > 0

@@ -22,7 +22,7 @@ package final class BlogIndex: Sendable {
         /// By post, the posts that quote it, as their authors claim. Posts without quotes have no entry.
         var quotes: [UInt64: IDList] = [:]
         /// All posts that reply to another one.
-        var allAnswers = IDList()
+        var allReplies = IDList()
         var accounts = AccountTable()
         var settings = SiteSettings()
         /// Reports that no moderator has resolved yet.

@@ -155,7 +155,7 @@ struct IndexLoader {
         state.facts.add(reply: id, in: post, by: person, to: parent, author: author)
         state.marks.set(.parent, id, by: person, on: post, isPresent: true)
         state.marks.set(answer: post, to: parent, isPresent: true)
-        state.allAnswers.insert(post)
+        state.allReplies.insert(post)
         let reader = state.posts[parent]?.author ?? author
         if isNotified(reader, of: post, by: person) {
             state.notify(reader, .init(id: post, kind: .mention, from: person, post: post, pollEnd: nil))

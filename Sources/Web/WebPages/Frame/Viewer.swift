@@ -27,6 +27,8 @@ struct Viewer: Sendable {
     /// The default quote policy of the viewer's posts.
     var quotePolicy = QuotePolicy.everybody
     var postLength = Site.postLengths.lowerBound
+    /// Whether a server of an earlier release may receive the page's forms.
+    var isUpgrading = false
     /// Whether this site exchanges posts with other instances.
     var isFederated = false
     /// Whether the viewer approves each follower. Then posts for followers also go to other instances.
@@ -67,6 +69,7 @@ extension WebPages {
             attachmentTypes: microblog.pictures.attachmentTypes,
             visibility: preferences.visibility, writtenLanguage: preferences.language ?? Self.browserLanguage(context),
             quotePolicy: preferences.quotePolicy, postLength: microblog.site.current.postLength,
+            isUpgrading: !microblog.database.knowsRichPosts,
             isFederated: isFederated,
             approvesFollowers: preferences.approvesFollowers, say: say,
             notice: try await notice(context, for: user),

@@ -80,6 +80,8 @@ struct PostFormView: Sendable {
     var poll: PollFormView
     let attachmentTypes: String
     let takesVideo: Bool
+    /// An earlier release would ignore a thread's later posts and the time, so the form does not offer them.
+    let isUpgrading: Bool
     let videoBytes = VideoLimits.bytes
     let videoLimit = "\(VideoLimits.bytes >> 20) MB"
     let attachmentLimit = BlogLimits.picturesPerPost
@@ -122,6 +124,7 @@ struct PostFormView: Sendable {
         face = viewer.user.map { Avatar.url(of: $0.account) }
         (attachmentTypes, pictureFormats) = (viewer.attachmentTypes, viewer.pictureFormats)
         takesVideo = viewer.attachmentTypes != viewer.pictureTypes
+        isUpgrading = viewer.isUpgrading
         keepsPrivatePosts = viewer.isFederated && viewer.user != nil && !viewer.approvesFollowers
         sendsDirectPosts = viewer.isFederated && viewer.user != nil
         token = viewer.formToken
