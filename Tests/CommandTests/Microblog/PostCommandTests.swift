@@ -31,12 +31,21 @@ struct PostCommandTests {
 
     @Test("takes as many characters as the site allows")
     func length() async throws {
-        try await withCluster(servers: 1) { cluster in
+        try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
+            let password = "a horse on the battery"
+            _ = try await cluster.run(["admin", "user", "create", "ada", "--role", "admin"], input: password)
+            let request = ["-H", "Content-Type: application/json", "-d", #"{"name":"ada","password":"\#(password)"}"#]
+            let key = try await Program.run(
+                at: "/usr/bin/curl",
+                request + ["-s", "--max-time", "60", "http://\(cluster.httpAddress("a"))/api/starling/keys"],
+                in: cluster.directory
+            ).output
+            let asAda = ["STARLING_TOKEN": String(try #require(key.firstMatch(of: #/"token":"([^"]+)"/#)?.1, "\(key)"))]
             #expect(try await cluster.run(["admin", "site", "--post-length", "600"]).code == 0)
             let text = String(repeating: "a", count: 600)
-            let posted = try await cluster.run(["post", "--user", "ada", text]) { $0.code == 0 }
+            let posted = try await cluster.run(["post", "--user", "ada", text], environment: asAda) { $0.code == 0 }
             #expect(posted.code == 0, "\(posted)")
-            let refused = try await cluster.run(["post", "--user", "ada", text + "a"])
+            let refused = try await cluster.run(["post", "--user", "ada", text + "a"], environment: asAda)
             #expect(refused.code == 2 && refused.errors.contains("at most 600 characters"), "\(refused)")
         }
     }
