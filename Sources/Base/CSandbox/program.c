@@ -56,6 +56,8 @@ static int limit_calls(void) {
     return prctl(PR_SET_SECCOMP, SECCOMP_MODE_FILTER, &filter) == 0;
 }
 
+void starling_use_idle_time(void) { sched_setscheduler(0, SCHED_IDLE, &(struct sched_param){0}); }
+
 void starling_sandbox_run(char *const *arguments) {
     prctl(PR_SET_PDEATHSIG, SIGKILL);
     prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0);

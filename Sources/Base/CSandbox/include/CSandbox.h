@@ -26,6 +26,9 @@ int starling_sandbox_enter(void);
 /// This returns only if the kernel lacks Landlock or seccomp, or the program cannot be started. `errno` then has the reason.
 void starling_sandbox_run(char *const *arguments);
 
+/// Gives this thread only the processor time that no other wants. Unlike with `nice`, a thread that wakes up gets the processor at once.
+void starling_use_idle_time(void);
+
 /// The exit status after a forbidden system call: as a shell says that SIGSYS ended a program.
 enum { starling_sandbox_status = 159 };
 

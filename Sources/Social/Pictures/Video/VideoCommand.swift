@@ -11,7 +11,7 @@ public enum VideoCommand {
         ProcessLimits(
             memoryBytes: 2 << 30, processorSeconds: isConversion ? 4 * 3_600 : 60, fileBytes: VideoLimits.bytes + 1
         ).apply()
-        if isConversion { setpriority(Int32(PRIO_PROCESS.rawValue), 0, 19) }
+        if isConversion { starling_use_idle_time() }
         starling_sandbox_run(arguments.map { strdup($0) } + [nil])
         perror("the sandbox did not start")
         _exit(notStarted)

@@ -16,11 +16,14 @@ public struct ProcessedVideo: Sendable {
 ///
 /// The functions throw a `VideoError` if the file is at fault. After other errors, a second attempt may succeed.
 public struct VideoProcessor: Sendable {
+    /// Half of the processors stay free for the server. More than four threads would take too much memory.
+    static let threads = String(min(4, max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)) / 2)))
     /// No format in this list reads other files, as playlists do.
     private static let formats = "mov,matroska,ogg,avi,asf,flv,mpeg,mpegts,mp3,aac,flac,wav,aiff,caf,amr"
     /// Unlike pipes, these paths allow seeking. Decoders round sizes up, and a stream may grow after its first frame.
     private static let input = [
-        "-v", "error", "-protocol_whitelist", "file", "-format_whitelist", formats, "-threads", "2", "-max_pixels",
+        "-v", "error", "-protocol_whitelist", "file", "-format_whitelist", formats, "-threads", VideoProcessor.threads,
+        "-max_pixels",
         "\(4 * VideoLimits.pixels)",
         "-i", "/proc/self/fd/0",
     ]
@@ -73,7 +76,8 @@ public struct VideoProcessor: Sendable {
         func ffmpeg(_ options: [String], _ file: TemporaryFile, isConversion: Bool = false) async throws
             -> TemporaryFile
         {
-            let arguments = ["-nostdin", "-filter_threads", "2"] + Self.input + options + Self.output
+            let arguments =
+                ["-nostdin", "-filter_threads", VideoProcessor.threads] + Self.input + options + Self.output
             return try await run("ffmpeg", arguments, file, in: directory, isConversion: isConversion).output
         }
         let result = try await ffmpeg(converts ? known.converting : known.remuxing, file, isConversion: converts)

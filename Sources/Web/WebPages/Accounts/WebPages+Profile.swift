@@ -37,7 +37,11 @@ extension WebPages {
         }
         try await microblog.pictures.addPictures(form, to: &profile, as: user, limits)
         try await microblog.accounts.set(preferences, as: user)
-        if profile != user.account.profile { _ = try await microblog.accounts.update(profile, of: user) }
+        if profile == user.account.profile {
+            microblog.accounts.verifyLinks(of: user.account)
+        } else {
+            _ = try await microblog.accounts.update(profile, of: user)
+        }
         return say("Profile saved.")
     }
 
