@@ -75,7 +75,7 @@ extension PictureService {
         while write: () async throws -> Result
     ) async throws -> Result {
         guard !images.isEmpty else { return try await write() }
-try await checkProcessed(images, allowsProcessing: allowsProcessing)
+        try await checkProcessed(images, allowsProcessing: allowsProcessing)
         try await show(images, by: user.name)
         do { return try await write() } catch {
             // If the outcome is unknown, the post may exist and needs its pictures.
