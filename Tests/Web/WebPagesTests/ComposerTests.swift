@@ -67,6 +67,8 @@ struct ComposerTests {
             let form = [key, ("message", "one"), ("part2", "two"), ("part3", " "), ("warning", "Numbers")]
             let long = try await send(form + [("part4", String(repeating: "x", count: 501))], by: alice)
             #expect(long.status == 422 && long.body.contains("Post 3: ") && long.body.contains("\ntwo</textarea>"))
+            let longest = (2...10).map { ("part\($0)", String(repeating: "語", count: 5_000)) }
+            #expect(try await send([("message", "one")] + longest, by: alice).body.contains("語</textarea>"))
             #expect(try await posts(of: alice).isEmpty)
             for _ in 1...2 { #expect(try await send(form + [("part4", "three")], by: alice).status == 303) }
             let ids = try await posts(of: alice)
@@ -132,6 +134,12 @@ struct ComposerTests {
             #expect(try await alice.get("\(path)/\(id)").body.contains(#""ready":true"#))
             #expect(try await bob.get("\(path)/\(id)").status == 404)
             #expect(try await send([("media", id)], by: bob).status == 422)
+            let forged = try await alice.client.request(
+                "POST", "/posts",
+                headers: ["Cookie": alice.cookie, "Content-Type": "application/x-www-form-urlencoded"],
+                body: "token=x&media=\(id)&about\(id)=Forged")
+            let stored = try await alice.application().ask("GET", "/api/v1/media/\(id)")
+            #expect(forged.status == 403 && stored.status == 200 && !stored.body.contains("Forged"))
             try await send([("media", id), ("about\(id)", "A dot")], by: alice)
             #expect(try await alice.get("/home").body.contains(#"alt="A dot""#))
         }

@@ -8,6 +8,8 @@ import NIOCore
 import Pictures
 
 extension GatewayLimits {
+    /// Bytes of the text in a form with files: a whole thread of the longest posts, in any script.
+    package static let postFormBytes = 2 * formBytes
     /// Bytes of a request with files from an app: a video and its thumbnail at their largest size, and the form around them.
     package static let uploadBytes = VideoLimits.bytes + PictureFile.byteLimit + formBytes
 }
@@ -87,9 +89,9 @@ private struct FormWithFiles {
 
     private mutating func addText(_ content: ArraySlice<UInt8>) throws {
         textBytes += content.count
-        guard textBytes <= GatewayLimits.formBytes else {
+        guard textBytes <= GatewayLimits.postFormBytes else {
             throw APIError(
-                .contentTooLarge, "too-large", "the text fields are larger than \(GatewayLimits.formBytes) bytes")
+                .contentTooLarge, "too-large", "the text fields are larger than \(GatewayLimits.postFormBytes) bytes")
         }
         texts[texts.count - 1].content += content
     }

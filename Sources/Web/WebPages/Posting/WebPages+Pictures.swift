@@ -30,11 +30,12 @@ extension WebPages {
     static let expiredAttachment = BlogError(.notFound, "An attachment has expired. Choose it again.")
 
     /// Stores each file for a while, so that a form that is shown again still has it.
+    /// - Parameter isConfirmed: false if another site may have sent the form. It then changes no stored description.
     /// - Returns: the stored files, and the problems and descriptions of the others.
     func pictures(
-        _ form: Parameters, of user: SignedInUser
+        _ form: Parameters, of user: SignedInUser, isConfirmed: Bool = true
     ) async throws -> (pictures: [Picture], problems: [Phrase], descriptions: [Int: String]) {
-        var (pictures, problems) = try await kept(form, of: user)
+        var (pictures, problems) = try await kept(form, of: user, isConfirmed: isConfirmed)
         var descriptions = Self.descriptions(form)
         for place in 1...BlogLimits.picturesPerPost {
             guard let sent = form.uploads["picture\(place)"], !sent.fileName.isEmpty else { continue }
@@ -65,14 +66,17 @@ extension WebPages {
     }
 
     /// Files that were uploaded before, with the descriptions that the form gives them.
-    private func kept(_ form: Parameters, of user: SignedInUser) async throws -> ([Picture], [Phrase]) {
+    private func kept(_ form: Parameters, of user: SignedInUser, isConfirmed: Bool) async throws -> (
+        [Picture], [Phrase]
+    ) {
         var (pictures, problems): ([Picture], [Phrase]) = ([], [])
         // An edit may have a full set of old files and one of new files. The microblog then names the limit.
         for text in form.all("media").prefix(2 * BlogLimits.picturesPerPost) {
             do {
                 var picture = try await picture(TupleID(UInt64(text) ?? 0), of: user, waiting: Self.conversionWait)
                 if let typed = form["about\(text)"]?.replacing("\r\n", with: "\n"), typed != picture.image.description {
-                    picture.image = try await microblog.pictures.describe(picture.image.id, typed, as: user)
+                    if isConfirmed { _ = try await microblog.pictures.describe(picture.image.id, typed, as: user) }
+                    picture.image.description = typed
                 }
                 pictures.append(picture)
             } catch let problem as BlogError where problem.kind != .signedOut {

@@ -97,6 +97,8 @@ extension WebPages {
                 return try await schedule(first, context, as: user, viewer.say)
             }
             let id = try await post(first, context.origin, viewer)
+            // The microblog may have given the first post fewer readers than the form asked for.
+            if microblog.timelines.isDirect(id) { entered.visibility = .direct }
             var last = id
             while let rest = entered.rest(after: last) {
                 entered = rest
@@ -127,9 +129,9 @@ extension WebPages {
         } else {
             form = try await Parameters.read(context)
         }
-        guard form.textBytes <= GatewayLimits.formBytes else {
+        guard form.textBytes <= GatewayLimits.postFormBytes else {
             throw APIError(
-                .contentTooLarge, "too-large", "the text fields are larger than \(GatewayLimits.formBytes) bytes")
+                .contentTooLarge, "too-large", "the text fields are larger than \(GatewayLimits.postFormBytes) bytes")
         }
         // Without accounts, a form that names its author is posted under that name, also in a demo.
         let isNamed = !viewer.hasAccounts && form["user"] != nil
@@ -156,7 +158,7 @@ extension WebPages {
             // Another site's form may have led the user here. Show its content, and post it only when the user presses the button of our own form.
             var entered = entered
             entered.user = user.name.text
-            if let found = try? await pictures(form, of: user) {
+            if let found = try? await pictures(form, of: user, isConfirmed: false) {
                 (entered.pictures, entered.descriptions) = (found.pictures, found.descriptions)
             }
             throw ResponseInstead(

@@ -52,7 +52,12 @@ extension WebPages {
         }
         switch tab {
         case .posts:
-            let posts = shown(try await timelines.popular(limit: limit + 1, offset: offset, for: reader))
+            let posts = try await timelines.popular(limit: limit, offset: offset, for: reader)
+            // The reader's filters may hide posts, so a short page is not the last one.
+            if try await !timelines.popular(limit: limit, offset: offset + limit, for: reader).isEmpty {
+                view.nextURL = "\(tab.rawValue)?offset=\(offset + limit)"
+            }
+            view.isEmpty = posts.isEmpty
             view.lead = say("Recent posts with the most likes, boosts and replies")
             view.posts = posts.map { PostView($0, microblog.clock, back: back, viewer: viewer).html }
         case .topics:

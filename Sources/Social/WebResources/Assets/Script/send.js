@@ -81,7 +81,7 @@ const remind = (form) => {
 const showPosted = async (form, address, written) => {
   await forget(form);
   // Text that the user typed in the meantime comes back in the next form, and becomes a post of its own.
-  const later = typed(form).filter((text, number) => text !== written[number]);
+  const later = typed(form).filter((text, number) => text && text !== written[number]);
   if (later[0] && form.elements.whole) return form.requestSubmit();
   if (later[0]) {
     textBoxes(form).forEach((box, number) => { box.value = later[number] || ""; });
@@ -107,7 +107,7 @@ const showPosted = async (form, address, written) => {
 };
 
 // The form stays, with its files and its texts. It takes the problems, and the fields that the server has changed.
-const showRefusal = async (form, page) => {
+const showRefusal = async (form, page, written) => {
   const problems = page.querySelector("form .problems");
   if (!problems) return tell(form, problem(page) || page.body.textContent);
   const next = problems.closest("form");
@@ -115,6 +115,14 @@ const showRefusal = async (form, page) => {
   if ("rest" in next.dataset) {
     // The rest of a thread becomes the draft of a reply to its last published post.
     next.id = form.id;
+    typed(form).forEach((text, number) => {
+      const sent = written[number];
+      if (!text || text === sent) return;
+      // The user went on typing while the thread was sent.
+      const box = sent && textBoxes(next).find(({ value }) => value.endsWith(sent));
+      if (box) box.value = box.value.slice(0, -sent.length) + text;
+      else (textBoxes(next).find(({ value }) => !value) || next.elements.message).value += text;
+    });
     return put(form, next).querySelector(".problems").focus();
   }
   for (const name of ["key", "token", "answers", "quote"]) {
@@ -153,7 +161,7 @@ document.addEventListener("submit", async (event) => {
   if (!reply) return tell(form, say("You continued on another server. If your post is not there, press Post."));
   // Servers of earlier versions redirect.
   const address = reply.headers.get("Location") || reply.redirected && reply.url;
-  return address ? showPosted(form, address, written) : showRefusal(form, page);
+  return address ? showPosted(form, address, written) : showRefusal(form, page, written);
 });
 
 // A post that waits for its video is sent only while the page is open.
