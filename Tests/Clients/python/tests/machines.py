@@ -80,7 +80,8 @@ class MachineTests(unittest.IsolatedAsyncioTestCase):
         self.enterContext(mock.patch("random.randrange", return_value=0))
 
     def resolve(self, host, *more, **named):
-        return [found for ip in (self.ips if host == NAME else [host]) for found in self.look_up(ip, *more, **named)]
+        # Lookups run on other threads, while tests change the list.
+        return [found for ip in (self.ips.copy() if host == NAME else [host]) for found in self.look_up(ip, *more, **named)]
 
     async def start(self, tls=None):
         self.port = 0
