@@ -11,7 +11,7 @@ final class NameLookup: Sendable {
     private let ask: @Sendable (String) -> [IPAddress]
 
     /// - Parameter ask: may take any time.
-    init(ask: @escaping @Sendable (String) -> [IPAddress] = NameLookup.askSystem) { self.ask = ask }
+    init(ask: @escaping @Sendable (String) -> [IPAddress] = { NameLookup.askSystem($0) }) { self.ask = ask }
 
     /// Finds the addresses of a name. If the task is cancelled, it returns at once, without addresses.
     func addresses(of name: String) async -> [IPAddress] {
@@ -32,11 +32,11 @@ final class NameLookup: Sendable {
         return []
     }
 
-    static func askSystem(_ name: String) -> [IPAddress] {
+    static func askSystem(_ name: String, inAllFamilies: Bool = false) -> [IPAddress] {
         var hints = addrinfo()
         hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
         // Leave out IPv6 addresses on machines that cannot reach them.
-        hints.ai_flags = AI_ADDRCONFIG
+        if !inAllFamilies { hints.ai_flags = AI_ADDRCONFIG }
         var list: UnsafeMutablePointer<addrinfo>?
         guard getaddrinfo(name, nil, &hints, &list) == 0 else { return [] }
         defer { freeaddrinfo(list) }

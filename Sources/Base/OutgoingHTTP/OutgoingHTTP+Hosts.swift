@@ -13,6 +13,7 @@ extension OutgoingHTTP {
         var address: IPAddress?
         var port: Int
         var isSecure: Bool
+        var usesProxy = false
     }
 
     /// Connections to one host. They are closed when nobody uses them any more.
@@ -93,6 +94,9 @@ extension OutgoingHTTP {
             reply = try await host.client.execute(sent, timeout: TimeAmount(limits.inAll * 2))
         } catch {
             noteFailure(of: host, for: request.url)
+            if let proxy, host.place.usesProxy, TLSFailure(error) == nil {
+                throw proxy.failure(error, reaching: request.url)
+            }
             throw error
         }
         progress.note()
@@ -138,10 +142,14 @@ extension OutgoingHTTP {
         }
     }
 
-    private func place(of url: OutgoingURL, last: KnownHost?) async throws(OutgoingFailure) -> Place {
+    func place(of url: OutgoingURL, last: KnownHost?) async throws(OutgoingFailure) -> Place {
         let named: [OutgoingHost]
         switch reach {
-        case .anywhere: return Place(port: url.port, isSecure: url.isSecure)
+        case .anywhere:
+            var place = Place(port: url.port, isSecure: url.isSecure)
+            // A bucket in the operator's own network needs no proxy. The proxy may know a name that this machine does not.
+            if proxy != nil { place.usesProxy = await lookup.addresses(of: url.host).allSatisfy(\.isPublic) }
+            return place
         case .publicHosts(let hosts):
             if let problem = Self.problem(with: url) { throw OutgoingFailure(.refused, problem) }
             named = hosts
@@ -154,13 +162,15 @@ extension OutgoingHTTP {
         if let host = named.first(where: { $0.name == url.host }) {
             return Place(address: host.address, port: host.port, isSecure: host.isSecure)
         }
-        let addresses = await lookup.addresses(of: url.host)
+        var addresses = await lookup.addresses(of: url.host)
+        // The system's order reflects this machine's routes. A proxy is most likely to have IPv4.
+        if proxy != nil { addresses = addresses.filter(\.isVersion4) + addresses.filter { !$0.isVersion4 } }
         let address = try Self.address(
             among: addresses, of: url.host, last: last?.client.place.address, hasFailed: last?.hasFailed ?? false)
-        return Place(address: address, port: url.port, isSecure: url.isSecure)
+        return Place(address: address, port: url.port, isSecure: url.isSecure, usesProxy: proxy != nil)
     }
 
-    private func configuration(for host: String, at place: Place) -> HTTPClient.Configuration {
+    func configuration(for host: String, at place: Place) -> HTTPClient.Configuration {
         // `RequestProgress` also notices a request that stands still, so the HTTP client needs no limit for reading.
         var configuration = HTTPClient.Configuration(
             tlsConfiguration: place.isSecure ? authorities.configuration : nil, redirectConfiguration: .disallow,
@@ -170,6 +180,7 @@ extension OutgoingHTTP {
         configuration.connectionPool.retryConnectionEstablishment = false
         configuration.httpVersion = .http1Only
         if let address = place.address { configuration.dnsOverride = [host: address.description] }
+        if place.usesProxy { configuration.proxy = proxy?.configuration }
         return configuration
     }
 }

@@ -35,7 +35,8 @@ public final class OutgoingHTTP: Sendable {
 
     #if TLS
     let authorities: TrustedAuthorities
-    let lookup = NameLookup()
+    let lookup: NameLookup
+    let proxy: OutgoingProxy?
     let hosts = Mutex(RecentEntries<String, KnownHost>(limit: 1_000))
 
     /// - Parameter agent: tells other servers who sends the requests.
@@ -44,7 +45,13 @@ public final class OutgoingHTTP: Sendable {
     }
 
     /// - Parameter authority: an authority in PEM that may sign certificates, in addition to those that this machine trusts. It is only for tests.
-    init(reach: Reach, limits: Limits = Limits(), agent: String = "Starling", authority: [UInt8]?) {
+    init(
+        reach: Reach, limits: Limits = Limits(), agent: String = "Starling", authority: [UInt8]?,
+        proxy: OutgoingProxy? = .ofProcess, lookup: NameLookup? = nil
+    ) {
+        self.proxy = proxy
+        // A proxy may reach address families that this machine lacks.
+        self.lookup = lookup ?? NameLookup { NameLookup.askSystem($0, inAllFamilies: proxy != nil) }
         (self.reach, self.limits, self.agent) = (reach, limits, agent)
         authorities = TrustedAuthorities(and: authority)
     }

@@ -15,10 +15,11 @@ struct PictureWorkerCommand: ParsableCommand {
     @Option(help: "The picture's purpose: post, avatar or header.") var use = PictureRequest.Use.post
     @Option(help: "The maximum size in bytes.") var most = ProcessedPicture.byteLimit
     @Flag(help: "Make only a thumbnail.") var keep = false
+    @Option(help: "The memory limit in MiB.") var mebibytes = UInt16(MediaBudget.full.pictureMebibytes)
 
     func run() {
         if formats { PictureCommand.writeAbilities() }
-        PictureCommand.run(PictureRequest(use, byteLimit: most, keepsFile: keep))
+        PictureCommand.run(PictureRequest(use, byteLimit: most, keepsFile: keep), mebibytes: Int(mebibytes))
     }
 }
 

@@ -4,7 +4,6 @@ import Cluster
 import Gateways
 import HTTPServer
 import Microblog
-import Pictures
 import Raft
 import Replica
 import TupleSpace
@@ -70,6 +69,8 @@ struct ServeCommand: AsyncParsableCommand {
     var trustedProxies: String?
     @Option(help: Setting.outgoingHost.help)
     var outgoingHost: [String] = []
+    @Option(help: Setting.outgoingProxy.help)
+    var outgoingProxy: String?
     @Option(help: Setting.objectStore.help)
     var objectStore: String?
     @Option(help: Setting.objectStoreRegion.help)
@@ -163,6 +164,7 @@ struct ServeCommand: AsyncParsableCommand {
                 .acmeServer: acmeServer, .acmeEmail: acmeEmail,
                 .publicAddress: publicAddress, .trustedProxies: trustedProxies,
                 .outgoingHost: outgoingHost.isEmpty ? nil : outgoingHost.joined(separator: ","),
+                .outgoingProxy: outgoingProxy,
                 .objectStore: objectStore, .objectStoreRegion: objectStoreRegion,
                 .objectStoreKeyFile: objectStoreKeyFile, .backups: backups, .backupStore: backupStore,
                 .requestLimits: noRequestLimits ? "no" : nil,
@@ -174,11 +176,6 @@ struct ServeCommand: AsyncParsableCommand {
         var plan = try await ServePlan(settings)
         for name in settings.unknownVariables { plan.log.warn("the environment variable \(name) is not a setting") }
         plan.limitConnections()
-        // The path leads to this very program, even if another version has been installed in its place.
-        plan.gateway.microblog.pictures = PictureProcessor(.program("/proc/self/exe")) { [log = plan.log] in
-            log.warn($0)
-        }
-        plan.gateway.microblog.videos = VideoProcessor(launcher: "/proc/self/exe") { [log = plan.log] in log.warn($0) }
         plan.gateway.isDemo = demo
         plan.gateway.microblog.log = { [log = plan.log] in log.warn($0) }
         if let passwordRounds { plan.gateway.microblog.passwordRounds = passwordRounds }

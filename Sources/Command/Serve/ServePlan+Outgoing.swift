@@ -26,6 +26,18 @@ extension ServePlan {
         return hosts
     }
 
+    static func outgoingProxy(_ settings: Settings) throws(CLIError) -> OutgoingProxy? {
+        guard let text = settings[.outgoingProxy] else { return nil }
+        guard let proxy = OutgoingProxy(text) else {
+            // The value may contain a password, so the message does not repeat it.
+            throw CLIError(
+                .wrongUsage,
+                "\(settings.origin(of: .outgoingProxy)): write the proxy as http://HOST:PORT or http://USER:PASSWORD@HOST:PORT. HTTPS and SOCKS proxies are not supported"
+            )
+        }
+        return proxy
+    }
+
     /// - Returns: a function that makes the server's blob store, or nil if pictures are stored on the servers' disks.
     static func objectStorage(
         _ settings: Settings, _ data: String, of cluster: ClusterID

@@ -1,3 +1,4 @@
+import OutgoingHTTP
 import Certificates
 import Cluster
 import ClusterStatus
@@ -29,6 +30,7 @@ struct ServePlan {
 
     init(_ settings: Settings) async throws {
         try SettingsCheck.requireServer(settings)
+        OutgoingProxy.ofProcess = try Self.outgoingProxy(settings)
         let transport = try Self.transport(settings)
         let name = try settings.required(.name)
         log = try ServerLog(settings, server: name)
@@ -70,6 +72,7 @@ struct ServePlan {
         configuration.settings.trailingBytes = try settings.count(.trailingMebibytes) << 20
         let memory = try settings[.memoryMebibytes].map { _ in UInt64(try settings.count(.memoryMebibytes)) << 20 }
         configuration.settings.useMemory(min(memory ?? ServerMemory.ofMachine(), ServerMemory.ofProcess()))
+        configureMedia(memory: memory ?? ServerMemory.ofMachine())
         configuration.log.segmentBytes = UInt64(try settings.count(.segmentMebibytes, atMost: 1_024)) << 20
     }
 

@@ -39,6 +39,7 @@ struct SettingsCheck {
         case .publicAddress: _ = try ServePlan.publicAddress(settings)
         case .trustedProxies: _ = try ServePlan.trustedProxies(settings)
         case .outgoingHost: _ = try ServePlan.outgoingHosts(settings)
+        case .outgoingProxy: _ = try ServePlan.outgoingProxy(settings)
         case .objectStore, .backupStore: _ = try ServePlan.bucketAddress(settings, setting)
         case .backups: try ServePlan.requireOneBackupPlace(settings)
         case .logFormat: _ = try ServerLog.format(settings)

@@ -11,7 +11,8 @@ struct VideoWorkerCommand: ParsableCommand {
             """, shouldDisplay: false)
 
     @Flag(help: "Allow hours of processor time, at the lowest priority.") var conversion = false
+    @Option(help: "The memory limit in MiB.") var mebibytes = UInt16(MediaBudget.full.videoMebibytes)
     @Argument(help: "The program's path and its arguments.") var command: [String]
 
-    func run() { VideoCommand.run(command, isConversion: conversion) }
+    func run() { VideoCommand.run(command, isConversion: conversion, mebibytes: Int(mebibytes)) }
 }

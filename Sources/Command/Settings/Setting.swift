@@ -35,6 +35,7 @@ enum Setting: String, CaseIterable {
     case trustedProxies = "trusted-proxies"
     case requestLimits = "request-limits"
     case outgoingHost = "outgoing-host"
+    case outgoingProxy = "outgoing-proxy"
     case objectStore = "object-store"
     case objectStoreRegion = "object-store-region"
     case objectStoreKey = "object-store-key"
@@ -192,6 +193,10 @@ enum Setting: String, CaseIterable {
                 "The addresses of hosts in your private network that the server may contact, such as push.example=10.0.0.5, or "
                     + "push.example=http://10.0.0.5:8080 without encryption. All other requests go only to the public Internet.",
                 "host=address,…", isList: true)
+        case .outgoingProxy:
+            Record(
+                "An HTTP proxy for requests to the Internet, such as http://proxy.internal:3128 or http://user:password@10.0.0.2:3128.",
+                "url", isSecret: true)
         case .objectStore:
             Record(
                 "An S3-compatible bucket for the pictures, the same on all servers, such as "

@@ -17,13 +17,14 @@ public final class PictureProcessor: Sendable {
         + "Install it (on Debian: apt-get install libvips42), and restart the server"
 
     private let worker: Worker
+    private let budget: MediaBudget
     private let log: @Sendable (String) -> Void
     private let asked = Mutex<Task<PictureAbilities, any Error>?>(nil)
     private let known = Mutex<PictureAbilities?>(nil)
 
     /// - Parameter log: receives messages for operators.
-    public init(_ worker: Worker, log: @escaping @Sendable (String) -> Void = { _ in }) {
-        (self.worker, self.log) = (worker, log)
+    public init(_ worker: Worker, budget: MediaBudget = .full, log: @escaping @Sendable (String) -> Void = { _ in }) {
+        (self.worker, self.budget, self.log) = (worker, budget, log)
     }
 
     /// The abilities, which are looked up once for all callers. After libvips was installed, the server has to be started again.
@@ -68,8 +69,10 @@ public final class PictureProcessor: Sendable {
         case .thisProcess(let withVips):
             try PictureReader.read(try file.bytes(), request, withVips: withVips && VipsImage.isPresent)
         case .program(let path):
-            try ProcessedPicture(
-                message: await Self.run(path, PictureCommand.arguments(request), input: file, log))
+            try await budget.inTurn {
+                try ProcessedPicture(
+                    message: await Self.run(path, PictureCommand.arguments(request, budget), input: file, log))
+            }
         }
     }
 

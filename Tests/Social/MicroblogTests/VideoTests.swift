@@ -104,6 +104,22 @@ struct VideoTests {
         }
     }
 
+    @Test("a small server refuses to convert a large video, and leaves it to the server that accepted it")
+    func smallServer() async throws {
+        try await withUpload { _, large, bob, draft in
+            #expect(VideoProcessor(launcher: nil, budget: MediaBudget(mebibytes: 512)) == nil)
+            let videos = try #require(VideoProcessor(launcher: nil, budget: MediaBudget(mebibytes: 1_024)))
+            let small = PictureService(
+                database: large.database, blobs: large.blobs, processor: large.processor, videos: videos,
+                uploads: large.uploads, looseImageMilliseconds: 3_600_000)
+            let bytes = try SampleVideo.bytes("-f lavfi -i color=red:3840x2160:d=1:r=1 -c:v mpeg4")
+            await expectProblem(.invalid) { _ = try await small.upload(bytes, description: "", as: bob) }
+            let accepted = try await large.upload(bytes, description: "", as: bob)
+            #expect(!VideoConverter(pictures: small, videos: videos).canConvert(accepted.id.rawValue))
+            #expect(try await convert(draft.details.images[0].id, small)?.type == "video/mp4")
+        }
+    }
+
     @Test("a file of several parts is read across their ends, and backups and the index know every part")
     func parts() async throws {
         try await withUpload { _, pictures, _, draft in

@@ -17,6 +17,9 @@ extension PictureService {
         return !videos.isSandboxed || processor.knownAbilities?.hasWholeSandbox == true
     }
 
+    /// The pixels of the largest frame that this server converts; 0 if it takes no video.
+    package var videoPixels: Int { takesVideo ? videos?.budget.convertedPixels ?? 0 : 0 }
+
     /// The types of a post's attachments, for the `accept` attribute of a form.
     package var attachmentTypes: String {
         ([pictureTypes] + (takesVideo ? VideoLimits.types : [])).joined(separator: ",")
@@ -36,6 +39,12 @@ extension PictureService {
                 }
             } catch is VideoError {
                 // Decoders accept more flaws than MP4 does, so a conversion may still succeed.
+            }
+            guard probe.size.width * probe.size.height <= videoPixels else {
+                throw BlogError(
+                    .invalid,
+                    "This server converts videos of at most \(videoPixels) pixels in a frame. Save this one in Full HD (1080p)."
+                )
             }
             guard index.read({ $0.media.pending.values.count { $0 == user.name } }) < VideoLimits.waiting else {
                 throw BlogError(

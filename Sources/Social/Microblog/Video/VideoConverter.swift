@@ -21,7 +21,7 @@ struct VideoConverter: BlogService {
             let pending = index.read { $0.media.pending }.sorted {
                 ($0.value == lastOwner ? 1 : 0, $0.key) < ($1.value == lastOwner ? 1 : 0, $1.key)
             }
-            for (id, owner) in pending where pictures.takesVideo {
+            for (id, owner) in pending where canConvert(id) {
                 let wasFree = await log.attempt(to: "convert a video") { try await convertIfFree(TupleID(id)) }
                 if wasFree == false { continue }
                 // After a failure, another server gets the next attempt.
@@ -30,6 +30,12 @@ struct VideoConverter: BlogService {
                 break
             }
         }
+    }
+
+    /// A small server leaves a large video to the servers that accept such files.
+    func canConvert(_ id: UInt64) -> Bool {
+        pictures.takesVideo
+            && index.read { $0.media.records[id].map { $0.width * $0.height } } ?? 0 <= pictures.videoPixels
     }
 
     /// - Returns: false if another server has the upload.

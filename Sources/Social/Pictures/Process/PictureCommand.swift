@@ -3,22 +3,22 @@ import InputFiles
 
 /// The work of the process that reads one picture.
 public enum PictureCommand {
-    static func arguments(_ request: PictureRequest) -> [String] {
+    static func arguments(_ request: PictureRequest, _ budget: MediaBudget) -> [String] {
         ["picture", "--use", request.use.rawValue, "--most", String(request.byteLimit)]
-            + (request.keepsFile ? ["--keep"] : [])
+            + (request.keepsFile ? ["--keep"] : []) + ["--mebibytes", String(budget.pictureMebibytes)]
     }
 
     /// Writes the formats that can be read, whether libvips is installed, and the sandbox, with a line for each.
     public static func writeAbilities() -> Never {
-        limits.apply()
+        limit(to: MediaBudget.full.pictureMebibytes)
         let hasVips = VipsImage.isPresent
         let formats = PictureReader.formats(withVips: hasVips)
         end(PictureAbilities(formats: Set(formats), hasSizes: hasVips, sandbox: .enter()).message)
     }
 
     /// Reads the picture from standard input. It starts at the beginning, even if another process has read a part.
-    public static func run(_ request: PictureRequest) -> Never {
-        limits.apply()
+    public static func run(_ request: PictureRequest, mebibytes: Int = MediaBudget.full.pictureMebibytes) -> Never {
+        limit(to: mebibytes)
         // Ask for the formats now, because this loads the libraries of the decoders.
         let hasVips = VipsImage.isPresent
         if hasVips { _ = VipsImage.formats }
@@ -47,5 +47,7 @@ public enum PictureCommand {
     }
 
     /// The process keeps its normal priority, because somebody waits for it.
-    private static let limits = ProcessLimits(memoryBytes: 1 << 30, processorSeconds: 20, fileBytes: 32 << 20)
+    private static func limit(to mebibytes: Int) {
+        ProcessLimits(memoryBytes: mebibytes << 20, processorSeconds: 20, fileBytes: 32 << 20).apply()
+    }
 }

@@ -7,9 +7,12 @@ public enum VideoCommand {
     static let notStarted: Int32 = 127
 
     /// - Parameter isConversion: whether the program may compute for hours, at the lowest priority.
-    public static func run(_ arguments: [String], isConversion: Bool) -> Never {
+    public static func run(_ arguments: [String], isConversion: Bool, mebibytes: Int = MediaBudget.full.videoMebibytes)
+        -> Never
+    {
         ProcessLimits(
-            memoryBytes: 2 << 30, processorSeconds: isConversion ? 4 * 3_600 : 60, fileBytes: VideoLimits.bytes + 1
+            memoryBytes: mebibytes << 20, processorSeconds: isConversion ? 4 * 3_600 : 60,
+            fileBytes: VideoLimits.bytes + 1
         ).apply()
         if isConversion { starling_use_idle_time() }
         starling_sandbox_run(arguments.map { strdup($0) } + [nil])

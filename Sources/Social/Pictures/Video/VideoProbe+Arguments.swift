@@ -36,7 +36,7 @@ extension VideoProbe {
         return arguments + [
             "-vf", (filters + ["format=yuv420p"]).joined(separator: ","), "-fps_mode", "vfr", "-c:v", "libx264",
             "-preset", "veryfast", "-crf", "23",
-            "-maxrate", "\(rate)", "-bufsize", "\(2 * rate)", "-threads", VideoProcessor.threads,
+            "-maxrate", "\(rate)", "-bufsize", "\(2 * rate)",
         ] + mp4
     }
 

@@ -17,34 +17,41 @@ public struct ProcessedVideo: Sendable {
 /// The functions throw a `VideoError` if the file is at fault. After other errors, a second attempt may succeed.
 public struct VideoProcessor: Sendable {
     /// Half of the processors stay free for the server. More than four threads would take too much memory.
-    static let threads = String(min(4, max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)) / 2)))
+    private var threads: String {
+        String(min(budget.isSmall ? 1 : 4, max(1, sysconf(Int32(_SC_NPROCESSORS_ONLN)) / 2)))
+    }
+    /// The encoder's memory grows with the frames that it holds back.
+    private var encoder: [String] {
+        ["-threads", threads] + (budget.isSmall ? ["-rc-lookahead", "3", "-bf", "1"] : [])
+    }
     /// No format in this list reads other files, as playlists do.
     private static let formats = "mov,matroska,ogg,avi,asf,flv,mpeg,mpegts,mp3,aac,flac,wav,aiff,caf,amr"
     /// Unlike pipes, these paths allow seeking. Decoders round sizes up, and a stream may grow after its first frame.
-    private static let input = [
-        "-v", "error", "-protocol_whitelist", "file", "-format_whitelist", formats, "-threads", VideoProcessor.threads,
-        "-max_pixels",
-        "\(4 * VideoLimits.pixels)",
-        "-i", "/proc/self/fd/0",
-    ]
+    private var input: [String] {
+        [
+            "-v", "error", "-protocol_whitelist", "file", "-format_whitelist", Self.formats, "-threads", threads,
+            "-max_pixels", "\(4 * VideoLimits.pixels)", "-i", "/proc/self/fd/0",
+        ]
+    }
     private static let output = ["-truncate", "0", "-y", "/proc/self/fd/1"]
 
+    public let budget: MediaBudget
     private let folder: Substring
     private let launcher: String?
     private let log: @Sendable (String) -> Void
 
     public var isSandboxed: Bool { launcher != nil }
 
-    /// Returns nil if no folder of `PATH` has ffmpeg and ffprobe.
+    /// Returns nil if no folder of `PATH` has ffmpeg and ffprobe, or the budget is too small.
     /// - Parameter launcher: the path of `starling`, whose hidden command `video` enters the sandbox. Nil only for tests.
-    public init?(launcher: String?, log: @escaping @Sendable (String) -> Void = { _ in }) {
+    public init?(launcher: String?, budget: MediaBudget = .full, log: @escaping @Sendable (String) -> Void = { _ in }) {
         let folders = (getenv("PATH").map { String(cString: $0) } ?? "/usr/bin").split(separator: ":")
-        guard
+        guard budget.allowsVideo,
             let folder = folders.first(where: {
                 access("\($0)/ffmpeg", X_OK) == 0 && access("\($0)/ffprobe", X_OK) == 0
             })
         else { return nil }
-        (self.folder, self.launcher, self.log) = (folder, launcher, log)
+        (self.folder, self.launcher, self.budget, self.log) = (folder, launcher, budget, log)
     }
 
     /// Reads all packets without decoding them, and checks the limits.
@@ -52,7 +59,7 @@ public struct VideoProcessor: Sendable {
     public func probe(_ file: TemporaryFile, in directory: String) async throws -> VideoProbe {
         guard file.byteCount <= VideoLimits.bytes else { throw VideoError.tooManyBytes }
         var probe = try await streams(of: file, in: directory)
-        let list = try await run("ffprobe", Self.input + probe.packetArguments, file, in: directory).output
+        let list = try await run("ffprobe", input + probe.packetArguments, file, in: directory).output
         // This covers all frames of a video, and the beginning and end of long audio.
         let half = 1 << 20
         let gap = list.byteCount > 2 * half ? [UInt8(ascii: "\n")] : []
@@ -62,7 +69,7 @@ public struct VideoProcessor: Sendable {
     }
 
     private func streams(of file: TemporaryFile, in directory: String) async throws -> VideoProbe {
-        let (report, errors) = try await run("ffprobe", Self.input + VideoProbe.arguments, file, in: directory)
+        let (report, errors) = try await run("ffprobe", input + VideoProbe.arguments, file, in: directory)
         var probe = try VideoProbe(String(decoding: report.bytes(upTo: 1 << 20), as: UTF8.self))
         // Demuxers and parsers begin their complaints like this: [h264 @ 0x55d0].
         probe.canBeCopied = !errors.contains(" @ 0x")
@@ -77,10 +84,12 @@ public struct VideoProcessor: Sendable {
             -> TemporaryFile
         {
             let arguments =
-                ["-nostdin", "-filter_threads", VideoProcessor.threads] + Self.input + options + Self.output
+                ["-nostdin", "-filter_threads", threads] + input + options + Self.output
             return try await run("ffmpeg", arguments, file, in: directory, isConversion: isConversion).output
         }
-        let result = try await ffmpeg(converts ? known.converting : known.remuxing, file, isConversion: converts)
+        let result = try await ffmpeg(
+            converts ? known.converting + (known.hasVideo ? encoder : []) : known.remuxing, file, isConversion: converts
+        )
         var made = ProcessedVideo(file: result, probe: try await streams(of: result, in: directory))
         // ffmpeg skips what it cannot read.
         if known.statesDuration, made.probe.milliseconds < known.milliseconds * 9 / 10 - 100 {
@@ -102,20 +111,28 @@ public struct VideoProcessor: Sendable {
     private func run(
         _ name: String, _ arguments: [String], _ file: TemporaryFile, in directory: String, isConversion: Bool = false
     ) async throws -> (output: TemporaryFile, errors: String) {
-        let sandbox = launcher.map { [$0, "video"] + (isConversion ? ["--conversion"] : []) + ["--"] } ?? []
+        let sandbox =
+            launcher.map {
+                [$0, "video", "--mebibytes", "\(budget.videoMebibytes)"] + (isConversion ? ["--conversion"] : []) + [
+                    "--"
+                ]
+            } ?? []
         let words = sandbox + ["\(folder)/\(name)"] + arguments
         let result = try TemporaryFile(in: directory)
         let isCancelled = Mutex(false)
-        let ending = try await withTaskCancellationHandler {
-            try await blocking {
-                try PictureProcess(
-                    words[0], Array(words.dropFirst()), input: file.descriptor, result: result.descriptor
-                )
-                .wait(.seconds(isConversion ? 6 * 3_600 : 120), keeping: 4 << 20) { isCancelled.withLock { $0 } }
+        let work = {
+            try await withTaskCancellationHandler {
+                try await blocking {
+                    try PictureProcess(
+                        words[0], Array(words.dropFirst()), input: file.descriptor, result: result.descriptor
+                    )
+                    .wait(.seconds(isConversion ? 6 * 3_600 : 120), keeping: 4 << 20) { isCancelled.withLock { $0 } }
+                }
+            } onCancel: {
+                isCancelled.withLock { $0 = true }
             }
-        } onCancel: {
-            isCancelled.withLock { $0 = true }
         }
+        let ending = isConversion ? try await work() : try await budget.inTurn(work)
         try Task.checkCancellation()
         guard result.byteCount <= VideoLimits.bytes else { throw VideoError.tooManyBytes }
         guard let (status, output) = ending else { throw VideoError.tooMuchWork }
@@ -136,6 +153,7 @@ public struct VideoProcessor: Sendable {
             log("\(name) \(PictureProcess.ending(status, [])): \(String(errors.suffix(200)).debugDescription)\(hint)")
             throw PictureError.busy("This server cannot process the file now. If this happens again, tell an admin.")
         }
+        guard !errors.contains("Cannot allocate memory") else { throw VideoError.tooMuchWork }
         // ffmpeg succeeds with a file whose end is missing.
         guard status == 0, !errors.contains("partial file"), !errors.contains("ended prematurely") else {
             throw VideoError.unreadable

@@ -90,7 +90,7 @@ extension MastodonAPI {
             "description_limit": .count(BlogLimits.pictureDescriptionLength), "image_size_limit": .count(limits.bytes),
             "image_matrix_limit": .count(limits.pixels), "video_size_limit": .count(takesVideo ? VideoLimits.bytes : 0),
             "video_frame_rate_limit": .count(takesVideo ? VideoLimits.frameRate : 0),
-            "video_matrix_limit": .count(takesVideo ? VideoLimits.pixels : 0),
+            "video_matrix_limit": .count(microblog.pictures.videoPixels),
         ]
     }
 
