@@ -64,6 +64,7 @@ let base = folder(
         .target(name: "CProcessID"),
         .target(name: "CSandbox"),
         .target(name: "CVips", linkerSettings: [.linkedLibrary("dl")]),
+        .target(name: "CCurl", linkerSettings: [.linkedLibrary("dl")]),
         .target(name: "CVersion"),
         .target(name: "CRE2", linkerSettings: [.linkedLibrary("re2")]),
         module("ByteCoding", ["CChecksum"]),
@@ -74,6 +75,7 @@ let base = folder(
         module("Sodium", ["CSodium"]),
         module("ZeroMQ", ["CZeroMQ", "WebBasics"]),
         module("Zlib", ["CZlib"]),
+        module("SMTP", ["CCurl", "InputFiles", "WebBasics"]),
         module(
             "Certificates",
             [
@@ -143,7 +145,7 @@ let social = folder(
             [
                 "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Timeouts", "Sodium", "Blobs",
                 "Pictures",
-                "TupleSpace", "TupleJSON", "RichText", "Federation", heap,
+                "TupleSpace", "TupleJSON", "RichText", "Federation", "SMTP", heap,
             ]),
         module(
             "AccountArchives",

@@ -56,6 +56,7 @@ let package = Package(
         .target(name: "CSandbox", path: "Sources/Base/CSandbox"),
         .target(name: "CVersion", path: "Sources/Base/CVersion"),
         .target(name: "CVips", path: "Sources/Base/CVips", linkerSettings: [.linkedLibrary("dl")]),
+        .target(name: "CCurl", path: "Sources/Base/CCurl", linkerSettings: [.linkedLibrary("dl")]),
         .target(name: "CRE2", path: "Sources/Base/CRE2", linkerSettings: [.linkedLibrary("re2")]),
         .target(
             name: "WebResources", path: "Sources/Social/WebResources",
@@ -82,6 +83,7 @@ let package = Package(
         module("WriteAheadLog", ["ByteCoding", "Raft"]),
         module("Replica", ["CVersion", "ByteCoding", "Raft", "TupleSpace", deque]),
         module("Blobs", ["ByteCoding", "Sodium", "Raft", "WriteAheadLog", deque]),
+        module("SMTP", ["CCurl", "InputFiles", "WebBasics"]),
         module("Pictures", ["CSandbox", "CVips", "InputFiles", "Zlib"]),
         module("ReferenceModel", ["ByteCoding", "TupleSpace"]),
         module(
@@ -125,7 +127,7 @@ let package = Package(
             [
                 "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Timeouts", "Sodium", "Blobs",
                 "Pictures",
-                "TupleSpace", "TupleJSON", "RichText", "Federation", heap,
+                "TupleSpace", "TupleJSON", "RichText", "Federation", "SMTP", heap,
             ]),
         module("LegacyClients", ["TupleSpace"], sources: ["XMLRPC"]),
         module(
