@@ -57,6 +57,7 @@ let base = folder(
         .systemLibrary(name: "CZeroMQ", pkgConfig: "libzmq", providers: [.apt(["libzmq3-dev"])]),
         .systemLibrary(name: "CMemory"),
         .systemLibrary(name: "CEditLine", pkgConfig: "libedit", providers: [.apt(["libedit-dev"])]),
+        .systemLibrary(name: "CQREncode", pkgConfig: "libqrencode", providers: [.apt(["libqrencode-dev"])]),
         .systemLibrary(name: "CSQLite", pkgConfig: "sqlite3", providers: [.apt(["libsqlite3-dev"])]),
         .systemLibrary(name: "CZlib", pkgConfig: "zlib", providers: [.apt(["zlib1g-dev"])]),
         .systemLibrary(name: "CSodium", pkgConfig: "libsodium", providers: [.apt(["libsodium-dev"])]),
@@ -194,7 +195,8 @@ let web = folder(
             [
                 "InputFiles", "Localization", "WebBasics", "Sodium", "ZeroMQ", "Raft", "ClusterStatus", "TupleSpace",
                 "TupleJSON",
-                "Queues", "Pictures", "RichText", "Federation", "Microblog", "AccountArchives", "HTTPServer",
+                "CQREncode", "Queues", "Pictures", "RichText", "Federation", "Microblog", "AccountArchives",
+                "HTTPServer",
                 "MicroblogHTTP",
                 "TupleAPI", hummingbird,
                 httpTypes, nioCore, server("Mustache", "swift-mustache"),
