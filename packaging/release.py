@@ -49,7 +49,8 @@ def make(program: Program, commit: str, check: bool) -> Path:
     package, files = debian_package.build(program, folder), archive.build(program, folder)
     sources = f"starling-{program.version}"
     subprocess.run(["git", "archive", f"--prefix={sources}/", "-o", folder / f"{sources}-sources.tar.gz", "HEAD"], check=True)
-    shutil.copyfile("packaging/Containerfile", folder / "Containerfile")
+    for name in ("Containerfile", "compose.yaml", "kubernetes.yaml"):
+        shutil.copyfile(f"packaging/{name}", folder / name)
     (folder / "NOTES.md").write_text(notes(), encoding="utf-8")
     sums = [f"{hashlib.sha256(file.read_bytes()).hexdigest()}  {file.name}\n" for file in sorted(folder.iterdir())]
     (folder / "SHA256SUMS").write_text("".join(sums), encoding="utf-8")

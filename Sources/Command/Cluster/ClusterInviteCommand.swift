@@ -21,10 +21,13 @@ struct ClusterInviteCommand: AsyncParsableCommand {
     var name: String
     @Option(help: ArgumentHelp("How long it is valid, 1 to 168.", valueName: "hours"))
     var hours = 1
+    @Option(help: ArgumentHelp("The new machine's public address, if it is behind NAT.", valueName: "host"))
+    var address: String?
     @OptionGroup var connection: ConnectionOptions
 
     func validate() throws {
         try checkRange("--hours", hours, in: 1...168)
+        try SetupCommand.checkHost("--address", address)
         guard PlannedServer.isValid(name: name) else {
             throw ValidationError("a name is 1 to 63 of a-z, 0-9 and -, not \"\(name)\"")
         }
@@ -35,7 +38,13 @@ struct ClusterInviteCommand: AsyncParsableCommand {
         let status = try await address.withClient { try await $0.clusterStatus() }
         let invitation = try Self.text(for: name, hours: hours, status, address.keys)
         FileReaders.takeFromOthers()
-        Terminal.line("sudo starling setup --join \(invitation)\(Self.flags(status.id))")
+        let place = self.address.map { " --address \($0) --listen '*'" } ?? ""
+        Terminal.line("sudo starling setup --join \(invitation)\(Self.flags(status.id))\(place)")
+        if let member = Invitation.read(invitation)?.address, member.isLoopback {
+            Terminal.complain(
+                "other machines cannot use this line, because the server announces \(member.host): give it its address with `sudo starling setup --address HOST`, or with the setting announce"
+            )
+        }
         Terminal.progress("Paste this on the new machine within \(hours == 1 ? "an hour" : "\(hours) hours").\n")
     }
 

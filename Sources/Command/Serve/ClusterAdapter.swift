@@ -11,7 +11,10 @@ struct ClusterAdapter: ClusterView {
     let server: Server
     private let startedAt = ContinuousClock.now
 
-    init(server: Server) { self.server = server }
+    /// Whether the server is ready only once it votes. Otherwise a rolling update would stop the next server too early.
+    private let waitsForVote: Bool
+
+    init(server: Server, waitsForVote: Bool = false) { (self.server, self.waitsForVote) = (server, waitsForVote) }
 
     func snapshot() async -> ClusterStatus {
         var status = server.status.cluster
@@ -88,7 +91,15 @@ struct ClusterAdapter: ClusterView {
     /// A server counts as caught up if it trails by at most this number of entries (batches of commands).
     static let caughtUpWithin = 1_000
 
-    func readiness() async -> [HealthCheck] { Self.readiness(server.status, uptime: ContinuousClock.now - startedAt) }
+    func readiness() async -> [HealthCheck] {
+        let status = server.status
+        let checks = Self.readiness(status, uptime: ContinuousClock.now - startedAt)
+        guard waitsForVote else { return checks }
+        let votes = status.cluster.voters.contains { $0.id == status.node }
+        return checks + [
+            HealthCheck(name: "is-voter", isOK: votes, detail: votes ? "" : "this server is still joining")
+        ]
+    }
 
     /// How long a server that has just started waits to hear from every member. It then considers silent members dead.
     static let hearsAllWithin = Duration.seconds(5)

@@ -30,9 +30,15 @@ enum PlanSource {
         var plan = try read(path, name: name)
         guard let i = plan.servers.firstIndex(where: { $0.name == name }) else { return plan }
         let before = plan
-        if let peer = settings[.peer] { plan.servers[i].peerAddress = try reachable(peer, .peer, settings) }
-        if let client = settings[.client] { plan.servers[i].clientAddress = try reachable(client, .client, settings) }
-        if let http = settings[.http] { plan.servers[i].httpAddress = try reachable(http, .http, settings) }
+        if let announced = try ServerAddresses.announced(settings, planned: plan.own) {
+            plan = plan.moved(to: announced)
+        } else {
+            if let peer = settings[.peer] { plan.servers[i].peerAddress = try reachable(peer, .peer, settings) }
+            if let client = settings[.client] {
+                plan.servers[i].clientAddress = try reachable(client, .client, settings)
+            }
+            if let http = settings[.http] { plan.servers[i].httpAddress = try reachable(http, .http, settings) }
+        }
         if plan != before { try plan.write(to: path) }
         return plan
     }
@@ -49,7 +55,8 @@ enum PlanSource {
         guard let endpoint = Endpoint(address), endpoint.port > 0, !endpoint.isWildcard else {
             throw CLIError(
                 .wrongUsage,
-                "\(settings.origin(of: setting)): \(address) is not HOST:PORT where the others can reach this server")
+                "\(settings.origin(of: setting)): \(address) is not HOST:PORT where the others can reach this server: name that host with --announce"
+            )
         }
         return address
     }
@@ -98,14 +105,36 @@ enum PlanSource {
             """)
     }
 
+    /// The addresses that a new server announces to the cluster that it joins.
+    private static func addresses(_ settings: Settings, _ status: ClusterStatus) throws(CLIError) -> [String] {
+        var addresses = try ServerAddresses.announced(settings).map { [$0.peer, $0.client, $0.http] } ?? []
+        let source = addresses.isEmpty ? Setting.peer : .announce
+        for setting in [Setting.peer, .client, .http] where source == .peer {
+            addresses.append(try reachable(try settings.required(setting), setting, settings))
+        }
+        guard let peer = Endpoint(addresses[0]) else { return addresses }
+        let place = "\(settings.origin(of: source)): \(peer.host)"
+        if source == .peer, try ListenAddress(addresses[0], place, isOpen: true).isForeign {
+            throw CLIError(
+                .failed,
+                "\(place) is not an address of this machine. Behind NAT, give --announce \(peer.host) instead of --peer, --client and --http"
+            )
+        }
+        if source == .peer ? Machine.meansLoopback(peer.host) : peer.isLoopback,
+            !status.members.allSatisfy({ Machine.has(ServerAddresses($0.member).host) })
+        {
+            throw CLIError(
+                .wrongUsage,
+                "\(place) means loopback here, which the other servers cannot reach: give this machine's address")
+        }
+        return addresses
+    }
+
     /// Makes the keys and the plan of a server that joins. The plan lists only this server.
     static func make(_ settings: Settings, name: String, data: String, _ status: ClusterStatus) throws(CLIError)
         -> ServerPlan
     {
-        var addresses: [String] = []
-        for setting in [Setting.peer, .client, .http] {
-            addresses.append(try reachable(try settings.required(setting), setting, settings))
-        }
+        let addresses = try addresses(settings, status)
         do {
             let keys = try CurveKeyPair.generate()
             let own = PlannedServer(

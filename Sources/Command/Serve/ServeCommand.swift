@@ -22,7 +22,12 @@ struct ServeCommand: AsyncParsableCommand {
               starling serve --data d --name d --join 127.0.0.1:7460 --client-file plan/client.json \\
                 --peer 127.0.0.1:7443 --client 127.0.0.1:7463 --http 127.0.0.1:7483
 
-            Add --open if clients or browsers on other machines must be able to connect.
+            Or give all servers the same list and secret, and start them in any order:
+
+              starling serve --data a --name a --cluster-servers a.example,b.example,c.example \\
+                --cluster-secret-file secret --open
+
+            Add --open if clients or browsers on other machines must be able to connect. Behind NAT, add --announce with the public address.
 
             The server listens at the addresses of its plan, unless flags name others. The first start of a cluster waits \
             until all its servers are running. Ctrl-C or SIGTERM stops the server cleanly, a second one at once; after \
@@ -37,6 +42,12 @@ struct ServeCommand: AsyncParsableCommand {
     var plan: String?
     @Option(help: Setting.join.help)
     var join: String?
+    @Option(help: Setting.clusterServers.help)
+    var clusterServers: String?
+    @Option(help: Setting.clusterSecretFile.help)
+    var clusterSecretFile: String?
+    @Option(help: Setting.announce.help)
+    var announce: String?
     @Option(help: Setting.clientFile.help)
     var clientFile: String?
     @Option(help: Setting.members.help)
@@ -157,6 +168,7 @@ struct ServeCommand: AsyncParsableCommand {
         let settings = try Settings(
             flags: [
                 .data: data, .name: name, .plan: plan, .join: join, .clientFile: clientFile,
+                .clusterServers: clusterServers, .clusterSecretFile: clusterSecretFile, .announce: announce,
                 .members: members, .open: open ? "yes" : nil, .peer: peer, .client: client, .http: http,
                 .httpRedirect: httpRedirect,
                 .transport: transport, .certificate: certificate, .certificateKey: certificateKey,
@@ -173,7 +185,10 @@ struct ServeCommand: AsyncParsableCommand {
                 .trailingMebibytes: trailingMebibytes, .segmentMebibytes: segmentMebibytes,
                 .memoryMebibytes: memoryMebibytes, .logFormat: logFormat, .logLevel: logLevel,
             ], config: config)
+        let listed = try await ListedStart.begin(settings)
         var plan = try await ServePlan(settings)
+        listed?.complete(&plan)
+        try plan.replaceLostAddress()
         for name in settings.unknownVariables { plan.log.warn("the environment variable \(name) is not a setting") }
         plan.limitConnections()
         plan.gateway.isDemo = demo

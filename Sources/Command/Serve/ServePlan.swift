@@ -27,6 +27,12 @@ struct ServePlan {
     var joining: (how: JoinRequest, status: ClusterStatus)?
     /// True if the server was told to join but no server answered. It can then start only if it is already a member.
     var mustBeMember = false
+    /// Nil unless the server was started with a list of servers.
+    var listed: ListedStart?
+    /// The addresses that the settings announce; nil if they leave that to the cluster.
+    var announced: ServerAddresses?
+    /// The address for peers in the settings, if the machine no longer has it.
+    var lostAddress: ListenAddress?
 
     init(_ settings: Settings) async throws {
         try SettingsCheck.requireServer(settings)
@@ -39,6 +45,7 @@ struct ServePlan {
         configuration = ServerConfiguration(dataDirectory: data, plan: plan)
         backups = try Self.backups(settings, data)
         if let problem = Self.problemWithBackups(settings) { log.warn(problem) }
+        announced = try ServerAddresses.announced(settings, planned: plan.own)
         configuration.joins = settings[.plan] == nil
         mustBeMember = configuration.joins && joining == nil && settings[.members] == nil
         if settings[.members] != nil {
@@ -153,10 +160,16 @@ struct ServePlan {
         return status.members.map(\.member)
     }
 
-    private static func address(
+    /// The address to listen at. An announced host may belong to a router, or not resolve yet, so such a server listens at all addresses.
+    static func address(
         _ setting: Setting, _ settings: Settings, _ planned: String, isOpen: Bool
     ) throws(CLIError) -> ListenAddress {
-        let name = settings[setting] == nil ? "the plan's \(setting.key) address" : settings.origin(of: setting)
-        return try ListenAddress(settings[setting] ?? planned, name, isOpen: isOpen)
+        if let text = settings[setting] { return try ListenAddress(text, settings.origin(of: setting), isOpen: isOpen) }
+        if let source = [Setting.announce, .clusterServers].first(where: { settings[$0] != nil }),
+            let endpoint = Endpoint(planned), source == .announce || !endpoint.isLoopback
+        {
+            return try ListenAddress("*:\(endpoint.port)", settings.origin(of: source), isOpen: isOpen)
+        }
+        return try ListenAddress(planned, "the plan's \(setting.key) address", isOpen: isOpen)
     }
 }

@@ -13,9 +13,14 @@ enum ServerCheck {
             let settings = hasJoined ? settings.without(.join) : settings
             try SettingsCheck.requireServer(settings)
             try LogDirectory.examine(data, files: PosixFileSystem())
+            if settings[.clusterServers] != nil, try ListedStart.keptPlan(ServerNames(settings), in: data) == nil {
+                return nil
+            }
             guard settings[.join] == nil else {
                 _ = try settings.required(.name)
-                for setting in [Setting.peer, .client, .http] { _ = try settings.required(setting) }
+                for setting in [Setting.peer, .client, .http] where settings[.announce] == nil {
+                    _ = try settings.required(setting)
+                }
                 return nil
             }
             if let problem = ServePlan.problemWithBackups(settings) { throw CLIError(.failed, problem) }

@@ -70,13 +70,12 @@ struct ServerProcess {
                 })
         }
         let isMember = await isMember(server)
-        if plan.mustBeMember, !isMember {
+        if let problem = problem(with: server, isMember: isMember) {
             await blocking { server.stop() }
-            throw CLIError(
-                .unavailable,
-                "server \(own.name) is not a member yet, and knows no cluster that could add it: start it again with --join when the cluster answers"
-            )
+            throw problem
         }
+        plan.listed?.writeClientFile(of: server.cluster)
+        await plan.listed?.probes.close()
         let signals = StopSignals()
         let snapshots = SnapshotSignal { server.takeSnapshot() }
         defer { snapshots.cancel() }
@@ -95,6 +94,25 @@ struct ServerProcess {
                     + "deleted")
         }
         log.say("server \(own.name) has stopped; its data is in \(configuration.dataDirectory)")
+    }
+
+    /// The reason why a server that has read its data cannot serve.
+    private func problem(with server: Server, isMember: Bool) -> CLIError? {
+        guard plan.mustBeMember, !isMember else { return AddressWatch(plan: plan, server: server).problem }
+        return CLIError(
+            .unavailable,
+            "server \(server.name) is not a member yet, and knows no cluster that could add it: start it again with --join when the cluster answers"
+        )
+    }
+
+    /// Looks after the server's membership and addresses, until it must start again.
+    private func keepPlace(of server: Server) async -> End {
+        if let start = plan.listed, await SelfAdmission(start: start, server: server, log: log).run() {
+            log.say("the members have changed: the server starts again")
+            return .restart
+        }
+        await AddressWatch(plan: plan, server: server).run()
+        return Task.isCancelled ? .asked : .restart
     }
 
     /// Replaces this process by a new one. systemd does that itself, once this process has ended.
@@ -124,7 +142,8 @@ struct ServerProcess {
 
     /// Throws if a port cannot be opened. Otherwise this would show only after the server has loaded its data, or waited for the others.
     private func checkPorts() async throws(CLIError) {
-        let kept = plan.keptPorts.filter { sockets.holds($0.key) }.map(\.value.description)
+        var kept = plan.keptPorts.filter { sockets.holds($0.key) }.map(\.value.description)
+        if plan.listed?.probes.isOpen == true { kept.append(plan.http.description) }
         for (purpose, address) in plan.ports where !kept.contains(address.description) {
             await sockets.waitUntilFree(address)
             guard let obstacle = address.obstacle else { continue }
@@ -145,7 +164,7 @@ struct ServerProcess {
     private enum End: Sendable {
         /// A signal came, or the HTTP server has ended by itself.
         case asked
-        /// The server must start again, because a backup was restored.
+        /// The server must start again, because a backup was restored, or addresses or members have changed.
         case restart
         case failed(any Error)
         /// The cluster removed this server. The sentence says at which log index.
@@ -185,7 +204,7 @@ struct ServerProcess {
         do {
             try open(&configuration, manager)
             gateway = try GatewayServer(
-                store: server.store, cluster: ClusterAdapter(server: server),
+                store: server.store, cluster: ClusterAdapter(server: server, waitsForVote: plan.listed != nil),
                 configuration: configuration, logger: log.logger)
         } catch {
             return .failed(error)
@@ -228,6 +247,7 @@ struct ServerProcess {
                 for await sentence in removals { return .removed(sentence) }
                 return .asked
             }
+            group.addTask { await keepPlace(of: server) }
             group.addTask {
                 for await _ in restarts { return .restart }
                 return .asked

@@ -45,6 +45,9 @@ struct SettingsCheck {
         case .logFormat: _ = try ServerLog.format(settings)
         case .logLevel: _ = try ServerLog.level(settings)
         case .plan: try PlanSource.requireOne(settings)
+        case .clusterServers: _ = try ServerNames.placements(settings)
+        case .announce: _ = try ServerAddresses.announced(settings)
+        case .clusterSecret, .clusterSecretFile: break
         case .clientFile, .operatorFile, .token, .tokenFile, .user, .data, .members, .certificate, .certificateKey,
             .authority, .web, .setupSecret, .acmeEmail, .objectStoreRegion, .objectStoreKey, .objectStoreKeyFile:
             break

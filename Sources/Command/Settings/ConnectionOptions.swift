@@ -115,6 +115,7 @@ struct ClusterAddress {
                 Name the cluster's client file with --client-file, or use --no-curve if its servers run unencrypted.
                 """)
         }
+        if let file, settings[.clientFile] == SetupPlan.Places().clientFile { preferOwnServer(in: file) }
         switch role {
         case .user: break
         case .operator: keys = try Self.operatorKeys(settings, cluster)

@@ -15,7 +15,11 @@ enum Setting: String, CaseIterable {
     case name
     case plan
     case join
+    case clusterServers = "cluster-servers"
+    case clusterSecret = "cluster-secret"
+    case clusterSecretFile = "cluster-secret-file"
     case members
+    case announce
     case peer
     case client
     case http
@@ -131,6 +135,17 @@ enum Setting: String, CaseIterable {
         case .name: Record("The server's name in the plan.", "name")
         case .plan: Record("The server's plan file; `starling cluster plan` writes it.", "file")
         case .join: Record("Client addresses of a running cluster to join, instead of a plan.", "host:port,…")
+        case .clusterServers:
+            Record(
+                "Instead of a plan: the host names of all servers, which form a cluster by themselves. A server's name is "
+                    + "the first label of its host; or write NAME=HOST:PORT.", "host,…", isList: true)
+        case .clusterSecret:
+            Record("The secret that these servers share: at least 32 random characters.", "text", isSecret: true)
+        case .clusterSecretFile: Record("A file that contains only the secret that these servers share.", "file")
+        case .announce:
+            Record(
+                "The host at which others reach this server, if it listens at another, as behind NAT. With other forwarded "
+                    + "ports: HOST:PEER:CLIENT:HTTP.", "host")
         case .members:
             Record(
                 "Members to know from the start, as `starling cluster members --json` prints them: for a server that was "

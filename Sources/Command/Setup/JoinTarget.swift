@@ -93,6 +93,14 @@ struct JoinTarget {
             "the cluster did not add server \(plan.name) within a minute: \(problem). Repeat this command.")
     }
 
+    /// Removes the server again. As a member, it may do that with its own key.
+    func remove(_ plan: ServerPlan) async throws {
+        try await Self.withClient(of: invitation, at: address, keys: plan.keys) { client in
+            let id = try await client.clusterStatus().member(plan.name).id
+            _ = try await ClusterChange(client: client).perform(.change([.remove(id)])) { $0.find(plan.name) == nil }
+        }
+    }
+
     /// Waits until the server has all data and may vote.
     func follow(_ plan: ServerPlan) async throws {
         try await Self.withClient(of: invitation, at: address, keys: plan.keys) { client in

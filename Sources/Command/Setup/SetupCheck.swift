@@ -26,8 +26,10 @@ struct SetupCheck {
         otherHosts = members.compactMap { Endpoint($0)?.host }.filter { $0 != plan.address }
     }
 
-    func run() throws(CLIError) {
+    /// - Parameter machines: the number of machines that the cluster will have.
+    func run(machines: Int) throws(CLIError) {
         try checkAddress()
+        try checkLoopback(isAlone: machines == 1 && otherHosts.isEmpty)
         try checkPorts()
         if case .proxy = plan.pages {} else { try checkPublicName() }
         switch plan.pages {
@@ -46,25 +48,38 @@ struct SetupCheck {
     }
 
     private func checkAddress() throws(CLIError) {
-        let own = Machine.addresses()
-        let found = Machine.lookUp(plan.address)
-        guard !found.isEmpty else {
+        let own = Machine.addresses().map(\.description).joined(separator: ", ")
+        guard !Machine.lookUp(plan.address).isEmpty else {
             throw CLIError(.wrongUsage, "\(plan.address) does not resolve: give this machine's address with --address")
         }
-        guard found.contains(where: { $0.isLoopback || own.contains($0) }) else {
+        guard let listen = plan.listen else {
+            if Machine.has(plan.address) { return }
             throw CLIError(
                 .wrongUsage,
-                "\(plan.address) is not an address of this machine, which has \(own.map(\.description).joined(separator: ", "))"
+                "\(plan.address) is not an address of this machine, which has \(own): give one of these with --address. If a router forwards it here (NAT), add --listen '*'"
             )
         }
-        if !otherHosts.isEmpty, found.allSatisfy(\.isLoopback) {
-            throw CLIError(.wrongUsage, "the other servers do not reach \(plan.address): give --address")
+        guard Endpoint(host: listen, port: 0).isWildcard || Machine.has(listen) else {
+            throw CLIError(
+                .wrongUsage, "--listen: \(listen) is not an address of this machine: give '*', or one of \(own)")
         }
+    }
+
+    /// A name that means loopback here may be right for other machines, if the server listens elsewhere.
+    private func checkLoopback(isAlone: Bool) throws(CLIError) {
+        let isExplicit = plan.clientAddress.isLoopback
+        let host = isExplicit ? plan.address : plan.listen ?? plan.address
+        guard host != "*", Machine.meansLoopback(host) else { return }
+        let problem =
+            "\(host == plan.address ? "--address" : "--listen"): \(host) means loopback here, which other machines cannot reach: give this machine's IP address"
+            + (isExplicit ? "" : ", or --listen '*'")
+        guard isAlone else { throw CLIError(.wrongUsage, problem) }
+        if !isExplicit { Terminal.complain(problem) }
     }
 
     private func checkPorts() throws(CLIError) {
         let own = Service(plan.name).isUp ? formerPorts : []
-        for port in plan.ports where !own.contains(port) {
+        for port in plan.ports where !own.contains(where: { $0.port == port.port }) {
             guard try !ListenAddress(port.description, "--address", isOpen: true).isFree else { continue }
             if let other = plan.places.servers.first(where: { $0 != plan.name && Service($0).isUp }) {
                 throw CLIError(
@@ -87,7 +102,7 @@ struct SetupCheck {
                 .failed,
                 "\(name) does not resolve yet: enter this machine's address for it in the DNS, and wait some minutes")
         }
-        let known = Machine.addresses() + otherHosts.compactMap { IPAddress($0) }
+        let known = Machine.addresses() + Machine.lookUp(plan.address) + otherHosts.compactMap { IPAddress($0) }
         guard found.contains(where: { known.contains($0) || $0.isLoopback }) else {
             throw CLIError(
                 .failed,

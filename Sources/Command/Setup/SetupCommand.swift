@@ -32,6 +32,11 @@ struct SetupCommand: AsyncParsableCommand {
     var address: String?
     @Option(
         help: ArgumentHelp(
+            "Where to listen, if --address belongs to a router (NAT): an address of this machine, or '*' for all.",
+            valueName: "host"))
+    var listen: String?
+    @Option(
+        help: ArgumentHelp(
             "How many machines the cluster will have. A line for each further one is printed. Default: 1.",
             valueName: "count"))
     var machines: Int?
@@ -79,7 +84,13 @@ struct SetupCommand: AsyncParsableCommand {
     @Flag(help: "Show what would be written, and change nothing.")
     var dryRun = false
 
+    static func checkHost(_ flag: String, _ host: String?) throws {
+        guard let host, ServerPlacement(name: "a", at: host)?.host != host else { return }
+        throw ValidationError("\(flag): give a host name or an IP address without a port, not \"\(host)\"")
+    }
+
     func validate() throws {
+        try Self.checkHost("--address", address)
         if let machines { try checkRange("--machines", machines, in: 1...9) }
         if let name, !PlannedServer.isValid(name: name) {
             throw ValidationError("--name: a name is 1 to 63 of a-z, 0-9 and -, not \"\(name)\"")
@@ -96,7 +107,7 @@ struct SetupCommand: AsyncParsableCommand {
         guard [dnsFailover, floatingAddress != nil, noFailover].count(where: { $0 }) < 2 else {
             throw ValidationError("a site has one failover: give --dns-failover, --floating-address or --no-failover")
         }
-        let others = [address, join, publicAddress, email, acmeServer, webCertificate, proxy]
+        let others = [address, listen, join, publicAddress, email, acmeServer, webCertificate, proxy]
         let hasFlags = acme || forwarded || choosesFailover
         guard !reset || others.allSatisfy({ $0 == nil }) && machines == nil && !hasFlags else {
             throw ValidationError("--reset can be combined only with --name, --force, --yes and --dry-run")
@@ -142,15 +153,16 @@ struct SetupCommand: AsyncParsableCommand {
         if reset { return try await SetupReset(name: name).run(asks: !yes, force: force, dryRun: dryRun) }
         var joining: JoinTarget?
         if let join { joining = try await JoinTarget.find(join) }
-        let draft = try SetupDraft(self, joining)
+        var draft = try SetupDraft(self, joining)
+        if address == nil { await draft.replaceLostAddress() }
         let questions = SetupQuestions(isAsking: !yes && !dryRun)
         let (plan, machines) = try questions.complete(draft, self)
-        let members =
-            joining?.status.members.map(\.clientAddress)
-            ?? (try? ClientPlan.read(from: plan.places.clientFile))?.servers.map(\.clientAddress)
+        let known = try joining?.status.clientPlan() ?? (try? ClientPlan.read(from: plan.places.clientFile))
+        let members = known?.servers.filter { $0.name != plan.name }.map(\.clientAddress)
         // With a failover, the name may lead elsewhere until the operator has entered the records that setup prints.
         let hasFailover = plan.failover != nil || draft.formerFailover != nil
-        try SetupCheck(plan, checksName: !forwarded && !hasFailover, former: draft.former, members: members ?? []).run()
+        try SetupCheck(plan, checksName: !forwarded && !hasFailover, former: draft.former, members: members ?? []).run(
+            machines: machines)
         var status = joining?.status
         if status == nil, hasFailover { status = try await plan.currentStatus() }
         let failover = FailoverSetup(plan, former: draft.formerFailover, status)
@@ -164,7 +176,10 @@ struct SetupCommand: AsyncParsableCommand {
         }
         try questions.confirm()
         let certificate = plan.pages == .acme ? NewCertificate(plan: plan) : nil
-        try await SetupRun(plan: plan, files: files, joining: joining, certificate: certificate, failover: failover)
-            .perform(machines: machines, flags: sharedFlags(plan))
+        let move = SetupMove(plan, draft, isRequested: address != nil)
+        try await SetupRun(
+            plan: plan, files: files, joining: joining, certificate: certificate, failover: failover, move: move
+        )
+        .perform(machines: machines, flags: sharedFlags(plan))
     }
 }

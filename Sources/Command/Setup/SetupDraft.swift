@@ -27,6 +27,11 @@ struct SetupDraft {
         if let address = command.address { plan.address = address }
         if plan.address.isEmpty, let own = kept.flatMap({ Endpoint($0.own.peerAddress) }) { plan.address = own.host }
         if plan.address.isEmpty { plan.address = Machine.addresses().first?.description ?? "127.0.0.1" }
+        if let listen = command.listen {
+            plan.listen = listen == plan.address ? nil : listen
+        } else if command.forwarded, command.address != nil, !Machine.has(plan.address) {
+            plan.listen = plan.listen ?? "*"
+        }
         if let joining {
             plan.start = try joining.start(of: kept)
             plan.publicAddress = plan.publicAddress ?? joining.status.publicAddress.flatMap { PublicAddress($0) }
@@ -39,6 +44,17 @@ struct SetupDraft {
         plan.acmeEmail = command.email ?? plan.acmeEmail
         plan.failover = try command.failover(after: formerFailover)
         self.plan = plan
+    }
+
+    /// Proposes the machine's new address, if the former one is gone and the server has moved there by itself.
+    mutating func replaceLostAddress() async {
+        guard let kept, plan.start == .member, plan.listen == nil, Machine.lacks(plan.address),
+            let successor = Machine.successor(of: plan.address)
+        else { return }
+        var moved = plan
+        moved.address = successor
+        let status = try? await moved.ownServer(kept).withClient { try await $0.clusterStatus() }
+        if status?.own.map({ ServerAddresses($0.member).host }) == successor { plan = moved }
     }
 
     /// How a server that joins no cluster now finds its own one.

@@ -70,6 +70,8 @@ struct SetupPlan: Equatable {
     var name: String
     /// The host at which the other machines reach this one.
     var address: String
+    /// The host at which the server listens for peers and clients; nil if that is `address`.
+    var listen: String?
     /// The address at which people reach the pages, or nil if they use the machine's own address.
     var publicAddress: PublicAddress?
     var pages = Pages.plain
@@ -94,7 +96,10 @@ struct SetupPlan: Equatable {
         }
     }
 
-    var peerAddress: Endpoint { Endpoint(host: address, port: Self.peerPort) }
+    private var peerListener: Endpoint { Endpoint(host: listen ?? address, port: Self.peerPort) }
+    private var clientListener: Endpoint { Endpoint(host: listen ?? address, port: Self.clientPort) }
+    /// The address at which this machine reaches its own server.
+    var localClientAddress: Endpoint { clientListener.reachable(at: "127.0.0.1") }
     var clientAddress: Endpoint { Endpoint(host: address, port: Self.clientPort) }
     /// The HTTP address that the cluster's members know.
     var httpAddress: Endpoint { Endpoint(host: address, port: isEncrypted ? 443 : Self.pagePort) }
@@ -102,7 +107,7 @@ struct SetupPlan: Equatable {
     /// The addresses at which the server listens.
     var ports: [Endpoint] {
         let pages = isEncrypted ? [httpAddress.port, 80] : [httpAddress.port]
-        return [peerAddress, clientAddress] + pages.map { Endpoint(host: "*", port: $0) }
+        return [peerListener, clientListener] + pages.map { Endpoint(host: "*", port: $0) }
     }
 
     /// The flags with which `setup` does the same on another machine. A certificate of one's own has to be copied there first.
@@ -132,8 +137,10 @@ struct SetupPlan: Equatable {
         case .joining(let members): (values[.join], values[.clientFile]) = (members, places.clientFile)
         case .member: break
         }
-        values[.peer] = peerAddress.description
-        values[.client] = clientAddress.description
+        values[.peer] = peerListener.description
+        values[.client] = clientListener.description
+        // Somebody may have added forwarded ports.
+        if listen == nil || Self.announcedHost(former) != address { values[.announce] = listen.map { _ in address } }
         // Somebody may have changed the address, for example to let only a proxy connect.
         if values[.http].flatMap({ Endpoint($0) })?.port != httpAddress.port {
             values[.http] = "*:\(httpAddress.port)"
@@ -156,10 +163,17 @@ struct SetupPlan: Equatable {
 }
 
 extension SetupPlan {
+    private static func announcedHost(_ settings: [Setting: String]) -> String? {
+        settings[.announce].flatMap { ServerPlacement(name: "a", at: $0) }?.host
+    }
+
     /// Restores the plan from the settings file of an earlier setup. Returns nil if the file lacks the peer address.
     init?(name: String, settings: [Setting: String], places: Places = Places()) {
-        guard let peer = settings[.peer].flatMap({ Endpoint($0) }), !peer.isWildcard else { return nil }
-        self.init(name: name, address: peer.host, places: places)
+        let announced = Self.announcedHost(settings)
+        guard let peer = settings[.peer].flatMap({ Endpoint($0) }), !peer.isWildcard || announced != nil else {
+            return nil
+        }
+        self.init(name: name, address: announced ?? peer.host, listen: announced.map { _ in peer.host }, places: places)
         publicAddress = settings[.publicAddress].flatMap { PublicAddress($0) }
         if let authority = settings[.acmeServer] {
             (pages, acmeServer, acmeEmail) = (.acme, authority, settings[.acmeEmail])

@@ -21,6 +21,10 @@ struct SetupQuestions {
         if command.address == nil {
             plan.address = try ask("Address of this machine, for the other servers", plan.address) { $0 }
         }
+        if plan.listen == nil, !Machine.lookUp(plan.address).isEmpty, !Machine.has(plan.address) {
+            let question = "This machine does not have \(plan.address). Does a router forward it here (NAT)"
+            if try ask(question, "no", { ["y", "yes"].contains($0.lowercased()) }) { plan.listen = "*" }
+        }
         if command.machines == nil, command.join == nil, draft.former.isEmpty {
             machines = try ask("How many machines will the cluster have", "1") { text throws(CLIError) in
                 guard let count = Int(text), (1...9).contains(count) else {

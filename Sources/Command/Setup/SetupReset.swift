@@ -15,6 +15,9 @@ struct SetupReset {
     let name: String?
     var places = SetupPlan.Places()
 
+    /// A part of the names of files that are moved aside now.
+    static var newMark: String { "before-" + Timestamp.now.filter { $0.isLetter || $0.isNumber } }
+
     /// - Parameters:
     ///   - asks: whether to ask for confirmation.
     ///   - force: whether to remove a server that the cluster still counts on.
@@ -23,7 +26,7 @@ struct SetupReset {
             return Terminal.line("There is no server on this machine: `sudo starling setup` makes one.")
         }
         if !force { try await requireNoMember(name) }
-        let moves = moves(of: name, "before-" + Timestamp.now.filter { $0.isLetter || $0.isNumber })
+        let moves = moves(of: name, Self.newMark)
         Terminal.line("Server \(name) will stop for good. Posts and accounts that no other server has will be offline.")
         Terminal.line("These files move:")
         for move in moves { Terminal.line("  \(move.from) -> \(move.to)") }
@@ -78,8 +81,14 @@ struct SetupReset {
         var settings = ClientSettings()
         settings.cluster = own.cluster.rawValue
         settings.operationTimeout = 5_000
+        // Behind NAT, the machine may not reach its own public address.
+        let local = (["127.0.0.1"] + Machine.addresses().map(\.description)).map {
+            ServerAddresses(own.own).at($0).server(name, own.keys.publicKey)
+        }
         let client = try StarlingClient(
-            servers: (own.servers + others).compactMap { ServerEndpoint($0.clientAddress, publicKey: $0.publicKey) },
+            servers: (local + own.servers + others).compactMap {
+                ServerEndpoint($0.clientAddress, publicKey: $0.publicKey)
+            },
             settings: settings)
         let status = try? await client.clusterStatus()
         await client.close()

@@ -15,6 +15,7 @@ struct SetupRun {
     let joining: JoinTarget?
     let certificate: NewCertificate?
     let failover: FailoverSetup
+    let move: SetupMove?
 
     /// - Parameter machines: the number of machines that the cluster will have.
     func perform(machines: Int, flags: String) async throws {
@@ -30,6 +31,8 @@ struct SetupRun {
         let service = Service(plan.name)
         Terminal.progress("starting server \(plan.name)\n")
         try await service.start(restart: hasChanged || ordersAgain)
+        try await move?.perform()
+        try givePlan()
         if let joining { try await join(joining) }
         let (connection, status) = try await meetCluster()
         switch plan.start {
@@ -128,8 +131,32 @@ struct SetupRun {
         let own = try ServerPlan.read(from: keptPlan)
         Terminal.progress("joining the cluster\n")
         try await joining.add(own)
+        if case .joining = plan.start, await !isReached(own) { try await withdraw(own, from: joining) }
         try await joining.follow(own)
         try noteMember()
+    }
+
+    /// Whether the cluster reaches this new member within 20 seconds. In doubt it does, because the answer decides about a removal.
+    private func isReached(_ own: ServerPlan) async -> Bool {
+        for _ in 0..<100 {
+            guard let status = try? await plan.ownServer(own).withClient({ try await $0.clusterStatus() }),
+                status.leader == nil, status.members.isEmpty
+            else { return true }
+            try? await Task.sleep(for: .milliseconds(200))
+        }
+        return false
+    }
+
+    /// Undoes the setup of a server that has received nothing, so that the same invitation can be used again.
+    private func withdraw(_ own: ServerPlan, from joining: JoinTarget) async throws -> Never {
+        try await joining.remove(own)
+        try Service(plan.name).disable()
+        let reset = SetupReset(name: plan.name, places: plan.places)
+        try reset.perform(reset.moves(of: plan.name, SetupReset.newMark), of: plan.name)
+        throw CLIError(
+            .unavailable,
+            "the other servers do not reach this one at \(own.own.peerAddress), so its setup was undone. Open or forward the ports \(SetupPlan.peerPort) and \(SetupPlan.clientPort), and repeat the command; behind NAT, with --address PUBLIC --listen '*'"
+        )
     }
 
     private func sayWhatIsNext(
@@ -155,6 +182,9 @@ struct SetupRun {
         for name in names {
             let invitation = try ClusterInviteCommand.text(for: name, hours: 1, status, keys)
             Terminal.line("  sudo starling setup --join \(invitation)\(flags)")
+        }
+        if plan.listen != nil {
+            Terminal.line("On a machine behind NAT, add its public address: --address PUBLIC --listen '*'")
         }
     }
 

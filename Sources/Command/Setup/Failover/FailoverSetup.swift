@@ -44,6 +44,12 @@ struct FailoverSetup {
             throw CLIError(
                 .wrongUsage, "--dns-failover leads visitors to the machines' own addresses, so it excludes --forwarded")
         }
+        guard plan.listen == nil || Machine.has(plan.address) else {
+            throw CLIError(
+                .wrongUsage,
+                "--dns-failover needs machines that own their addresses, and \(plan.address) is behind NAT: give --no-failover, and use a load balancer or your DNS provider's health checks"
+            )
+        }
         if case .proxy = plan.pages {
             throw CLIError(
                 .wrongUsage,
@@ -158,7 +164,7 @@ extension SetupPlan {
         let known = (try? ClientPlan.read(from: places.clientFile)).flatMap { $0.cluster == own.cluster ? $0 : nil }
         let others = (known?.servers ?? own.servers).filter { $0.name != name }
         let endpoints =
-            [ServerEndpoint(clientAddress, publicKey: own.keys.publicKey)]
+            [ServerEndpoint(localClientAddress, publicKey: own.keys.publicKey)]
             + others.compactMap { ServerEndpoint($0.clientAddress, publicKey: $0.publicKey) }
         var settings = ClientSettings()
         settings.cluster = own.cluster.rawValue

@@ -86,7 +86,15 @@ package struct HostNames: Sendable {
 
     private func isPlanned(_ name: Authority) async -> Bool {
         if name.host == host.lowercased() { return true }
-        return await servers().contains { Authority($0)?.host == name.host }
+        let hosts = await servers().compactMap { Authority($0)?.host }
+        return hosts.contains { $0 == name.host || Self.isService(name.host, of: $0) }
+    }
+
+    /// Whether this is the name of a Kubernetes service of the server: `starling` or `starling.NAMESPACE.svc` for the pod `starling-0`. Such names do
+    /// not exist on the Internet.
+    private static func isService(_ name: String, of server: String) -> Bool {
+        (!name.contains(".") || name.hasSuffix(".svc") || name.hasSuffix(".svc.cluster.local"))
+            && server.hasPrefix(name.prefix { $0 != "." } + "-")
     }
 
     /// Judges names at a server without a public address, as all servers were before that setting existed.

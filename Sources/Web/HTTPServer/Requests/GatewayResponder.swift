@@ -26,6 +26,7 @@ package struct GatewayResponder: Sendable {
     package let readThreads: ReadThreads?
     /// Makes the page that shows an error to a person.
     package let errorPage: @Sendable (APIError, RequestContext) async -> Response
+    private let proxyWarning = ProxyWarning()
 
     package init(
         routes: Routes, metrics: HTTPMetrics = HTTPMetrics(), positions: LatestPosition = LatestPosition(),
@@ -44,7 +45,9 @@ package struct GatewayResponder: Sendable {
     package func respond(to request: Request, on connection: Connection) async throws -> Response {
         let started = ContinuousClock.now
         let id = RequestID.of(request)
-        let origin = originResolver.origin(request.head, from: IPAddress(connection.channel.remoteAddress))
+        let peer = IPAddress(connection.channel.remoteAddress)
+        let origin = originResolver.origin(request.head, from: peer)
+        proxyWarning.check(request.headers, from: peer, originResolver.proxies, at: started, logger)
         connection.note(client: origin.client)
         var context = RequestContext(request, on: connection, origin, readThreads: readThreads)
         let match = routes.match(request.method, context.path)

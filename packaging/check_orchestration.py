@@ -1,0 +1,190 @@
+"""Runs the servers of compose.yaml and kubernetes.yaml in namespaces without a route out. No container engine is needed.
+
+sudo python3 packaging/check_orchestration.py .build/release/starling
+"""
+
+import itertools
+import json
+import os
+import re
+import secrets
+import shutil
+import signal
+import sys
+import threading
+import time
+from collections.abc import Sequence
+from http import HTTPStatus
+from pathlib import Path
+
+import workloads
+from machines import isolate, run
+from pods import SCRATCH, Network, Pod
+
+
+def require(holds: bool, problem: str) -> None:
+    if not holds:
+        sys.exit(problem)
+
+
+def identities(pods: Sequence[Pod]) -> tuple[str, dict[str, str]]:
+    """Waits until the pods are ready. Returns the id of their one cluster, and those of its members."""
+    for pod in pods:
+        pod.wait("ready", pod.is_ready)
+    statuses = [json.loads(pod.request("7480/v1/cluster")[1]) for pod in pods]
+    require(len({status["id"] for status in statuses}) == 1, f"there are several clusters: {statuses}")
+    return statuses[0]["id"], {member["name"]: member["id"] for member in statuses[0]["members"]}
+
+
+def start(pods: Sequence[Pod]) -> None:
+    for pod in pods:
+        pod.start()
+
+
+def stop(pods: Sequence[Pod], *, loses_volumes: bool = False) -> None:
+    for pod in pods:
+        pod.stop(signal.SIGKILL)
+        if loses_volumes:
+            pod.lose_volume()
+
+
+def require_waiting(pods: Sequence[Pod], reason: str) -> None:
+    for pod in pods:
+        pod.wait_for_log(reason)
+        require(pod.passes(pod.workload.liveness) and not pod.is_ready() and not pod.has_data(), f"it does not wait:\n{pod.said()}")
+
+
+def tuples(pod: Pod, space: str) -> str:
+    return pod.request(f"7480/v1/spaces/{space}/read-all", json.dumps({"template": [None], "limit": 1000}), 20)[1]
+
+
+def require_note(pods: Sequence[Pod]) -> None:
+    identities(pods)
+    for pod in pods:
+        require('"kept"' in tuples(pod, "notes"), f"{pod.workload.name} lacks the note")
+
+
+def check_orders(pods: list[Pod]) -> None:
+    clusters = set()
+    for *early, last in itertools.permutations(pods):
+        start(early)
+        require_waiting(early, f"server {last.workload.name} at")
+        last.start()
+        cluster, _ = identities(pods)
+        require(cluster not in clusters, "a new cluster has the id of an earlier one")
+        clusters.add(cluster)
+        stop(pods, loses_volumes=True)
+    print(f"  they formed a cluster in all {len(clusters)} orders, and were alive while they waited")
+
+
+def check_addresses(pods: list[Pod]) -> None:
+    before = identities(pods)
+    stop(pods)
+    start(pods[::-1])
+    require(identities(pods) == before, "the members have changed")
+    require_note(pods)
+    print("  all were killed, and went on at new addresses")
+
+
+def check_lost_volume(pods: list[Pod]) -> None:
+    for pod in pods:
+        cluster, before = identities(pods)
+        stop([pod], loses_volumes=True)
+        pod.start()
+        same, after = identities(pods)
+        changed = [name for name in before if before[name] != after[name]]
+        require(same == cluster and changed == [pod.workload.name], f"{before} became {after}")
+    require_note(pods)
+    print("  each lost its volume in turn, and came back as a new member with the data")
+
+
+def check_update(pods: list[Pod]) -> None:
+    """Writes go to the ready pods, as through a service, and are never repeated."""
+    serving, is_over = list(pods), threading.Event()
+    sending = threading.Lock()
+    replies: list[tuple[int, str, float]] = []
+
+    def write() -> None:
+        while not is_over.wait(0.1):
+            with sending:
+                began, number = time.monotonic(), len(replies)
+                reply = serving[number % len(serving)].request("7480/v1/spaces/load/tuples", json.dumps({"tuple": [f"n{number}"]}), 20)
+                replies.append((*reply, time.monotonic() - began))
+
+    writer = threading.Thread(target=write, daemon=True)
+    writer.start()
+    for pod in reversed(pods):
+        with sending:
+            serving.remove(pod)
+        if pod.workload.before_stop:
+            pod.run(*pod.workload.before_stop)
+        pod.stop()
+        pod.start()
+        pod.wait("ready", pod.is_ready)
+        serving.append(pod)
+    is_over.set()
+    writer.join()
+    failures = [reply for reply in replies if reply[0] != HTTPStatus.CREATED]
+    require(bool(replies) and not failures, f"writes failed: {failures}")
+    stored = re.findall(r'"n(\d+)"', tuples(pods[0], "load"))
+    require(sorted(map(int, stored)) == list(range(len(replies))), f"of {len(replies)} writes, these are stored: {stored}")
+    print(f"  a rolling update failed none of {len(replies)} writes; the longest took {max(reply[2] for reply in replies):.1f} s")
+
+
+def check_lost_majority(pods: list[Pod]) -> None:
+    *empty, survivor = pods
+    stop([survivor])
+    stop(empty, loses_volumes=True)
+    start(empty)
+    time.sleep(5)
+    require_waiting(empty, "does not answer")
+    survivor.start()
+    require_waiting(empty, "has data, but no leader")
+    require(not survivor.is_ready(), "the survivor found a majority")
+    for pod in pods:
+        pod.stop()
+    data = survivor.volume / "data"
+    run("/run/bin/starling", "operator", "recover", "--yes", "--data", data, "--plan", data / "plan.json", "--out", survivor.volume / "new")
+    start(pods)
+    require_note(pods)
+    print("  two empty servers neither voted nor founded a cluster; they joined the third after its recovery")
+
+
+def check_life(pods: list[Pod]) -> None:
+    require_note(pods)
+    pods[0].run("starling", "cluster", "invite", "d")
+    check_addresses(pods)
+    check_update(pods)
+    check_lost_volume(pods)
+    check_lost_majority(pods)
+    stop(pods, loses_volumes=True)
+    check_orders(pods)
+
+
+def begin(pods: list[Pod]) -> None:
+    start(pods)
+    identities(pods)
+    pods[0].run("starling", "tuple", "write", "notes", '["kept"]')
+
+
+def main() -> None:
+    if os.environ.get("STARLING_ISOLATED") != "yes":
+        isolate()
+    network, secret = Network(Path(sys.argv[1])), secrets.token_hex(32)
+    print("kubernetes.yaml")
+    pods = [Pod(network, workload) for workload in workloads.kubernetes(secret)]
+    begin(pods)
+    check_life(pods)
+
+    print("compose.yaml, with one server that grows to three")
+    (single,) = (Pod(network, workload) for workload in workloads.compose(STARLING_CLUSTER_SECRET=secret))
+    begin([single])
+    single.stop()
+    single.workload, *others = workloads.compose(STARLING_CLUSTER_SECRET=secret, COMPOSE_PROFILES="three")
+    pods = [single, *(Pod(network, workload) for workload in others)]
+    start(pods[::-1])
+    check_life(pods)
+    shutil.rmtree(SCRATCH)
+
+
+main()

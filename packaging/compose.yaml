@@ -1,0 +1,62 @@
+# A site with one server or three. See administration/compose-and-kubernetes.md in the manual.
+#   echo "STARLING_CLUSTER_SECRET=$(openssl rand -hex 32)" > .env
+#   echo COMPOSE_PROFILES=three >> .env        for three servers, now or later
+#   docker compose up -d --wait
+name: starling
+
+x-server: &server
+  image: ${STARLING_IMAGE:-localhost/starling}
+  restart: unless-stopped
+  stop_grace_period: 30s
+  read_only: true
+  tmpfs: [/tmp]
+  cap_drop: [ALL]
+  security_opt: ["no-new-privileges:true"]
+  command: [starling, serve, --data, /var/lib/starling/data, --open]
+  healthcheck:
+    test:
+      - CMD
+      - bash
+      - -c
+      - >-
+        exec 3<>/dev/tcp/127.0.0.1/7480
+        && printf 'GET /readyz HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n' >&3
+        && grep -q '^HTTP/1.1 200' <&3
+    interval: 5s
+    timeout: 3s
+    start_period: 5m
+
+x-settings: &settings
+  STARLING_CLUSTER_SERVERS: starling-a${COMPOSE_PROFILES:+,starling-b,starling-c}
+  STARLING_CLUSTER_SECRET: ${STARLING_CLUSTER_SECRET:?make one with openssl rand -hex 32, and write it into .env}
+  STARLING_PUBLIC_ADDRESS: ${STARLING_PUBLIC_ADDRESS:-}
+  STARLING_TRUSTED_PROXIES: ${STARLING_TRUSTED_PROXIES:-}
+  STARLING_BACKUPS: /var/lib/starling/backups
+  # Commands in the container find the cluster by these files, which the server writes.
+  STARLING_CLIENT_FILE: /var/lib/starling/data/client.json
+  STARLING_OPERATOR_FILE: /var/lib/starling/data/plan.json
+
+# Only this machine reaches the ports, because everybody may read and write until the first account exists.
+services:
+  starling-a:
+    <<: *server
+    environment: {<<: *settings, STARLING_NAME: starling-a}
+    ports: ["127.0.0.1:7480:7480"]
+    volumes: ["a:/var/lib/starling"]
+  starling-b:
+    <<: *server
+    profiles: [three]
+    environment: {<<: *settings, STARLING_NAME: starling-b}
+    ports: ["127.0.0.1:7481:7480"]
+    volumes: ["b:/var/lib/starling"]
+  starling-c:
+    <<: *server
+    profiles: [three]
+    environment: {<<: *settings, STARLING_NAME: starling-c}
+    ports: ["127.0.0.1:7482:7480"]
+    volumes: ["c:/var/lib/starling"]
+
+volumes:
+  a:
+  b:
+  c:
