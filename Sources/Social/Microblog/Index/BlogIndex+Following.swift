@@ -9,7 +9,7 @@ extension BlogIndex {
     /// own addresses get no previews. Facts come last: more of them are then about known people.
     private static let spaces: [(space: String, fields: ClosedRange<Int>)] =
         [
-            (BlogSpaces.accounts, 5...5), (BlogSpaces.settings, 2...2), (BlogSpaces.posts, 3...3),
+            (BlogSpaces.accounts, 5...5), (BlogSpaces.settings, 2...Int.max), (BlogSpaces.posts, 3...3),
             (BlogSpaces.limited, 5...5), (BlogSpaces.sessions, 6...6), (BlogSpaces.topics, 2...3),
             (BlogSpaces.media, 6...6), (BlogSpaces.reports, 4...5), (FederationSpaces.people, 3...4),
             (FederationSpaces.rules, 2...3),

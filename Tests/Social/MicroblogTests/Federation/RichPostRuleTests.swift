@@ -51,6 +51,17 @@ struct RichPostRuleTests {
         }
     }
 
+    @Test("a server that starts later knows the relays")
+    func relaysAfterRestart() async throws {
+        try await FederatedMicroblog.use { site in
+            let address = try #require(SiteAddress(FederatedMicroblog.address))
+            let relay = try #require(Relay(inbox: "https://b.example/inbox", actor: nil, number: 1, at: address))
+            try await site.blog.database.commit(BlogTransaction([.write(relay.fields, to: BlogSpaces.settings)]))
+            let next = Microblog(store: site.test.store)
+            try await site.test.following(next) { #expect(next.federationAdmin.relays.map(\.host) == ["b.example"]) }
+        }
+    }
+
     @Test("streams get a relayed post once, and no other fetched post")
     func relayedNews() async throws {
         try await FederatedMicroblog.use { site in
