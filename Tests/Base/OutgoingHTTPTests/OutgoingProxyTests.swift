@@ -5,7 +5,7 @@ import TestReceiver
 import Testing
 import WebBasics
 
-/// These tests contact only receivers in this process. Tests/Hosting/outgoing_proxy.py uses tinyproxy.
+/// These tests contact only receivers in this process. Tests/SmallSite uses tinyproxy.
 @Suite("An outgoing proxy")
 struct OutgoingProxyTests {
     private func client(

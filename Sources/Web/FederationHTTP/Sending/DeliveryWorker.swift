@@ -91,7 +91,14 @@ struct DeliveryWorker: Sendable {
             ]
             let request = OutgoingRequest(
                 "POST", inbox, headers: headers + signer.headers("POST", inbox, body: document), body: document)
-            guard let reply = try? await http.send(request) else { return (.silence, false) }
+            let reply: OutgoingReply
+            do throws(OutgoingFailure) {
+                reply = try await http.send(request)
+            } catch {
+                // The admins' page lists instances that are down. A broken proxy would look like all of them.
+                if OutgoingProxy.ofProcess != nil { microblog.log.record(error, failingTo: "deliver an activity") }
+                return (.silence, false)
+            }
             let pause = Timestamp.pause(retryAfter: reply.header("Retry-After"), now: microblog.clock.now / 1_000)
             return (.answered(status: reply.status, pause: UInt64(pause / .milliseconds(1))), true)
         } ?? .silence
