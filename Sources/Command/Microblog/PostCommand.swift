@@ -1,3 +1,4 @@
+import NIOHTTP1
 import ArgumentParser
 import Certificates
 import Foundation
@@ -25,6 +26,8 @@ struct PostCommand: AsyncParsableCommand {
     var topic: String?
     @Flag(help: "Split a message that is too long into numbered posts.")
     var split = false
+    @Flag(inversion: .prefixedNo, help: "Let only signed-in members read the post. The site sets the default.")
+    var membersOnly: Bool?
     @Flag(help: "Print JSON.")
     var json = false
     @Argument(
@@ -39,10 +42,56 @@ struct PostCommand: AsyncParsableCommand {
         let limit = await limit(for: text)
         let messages = split ? MessageSplitter(characters: limit).split(text) : [text]
         for message in messages { try PostRules.check(user: author, topic: topic, message: message, limit: limit) }
+        let token = try ClusterAddress.shownToken(settings)
         try await ClusterAddress(settings).withClient { client in
+            if try await isForMembers(client, hasToken: !token.isEmpty) {
+                return try await postForMembers(messages, by: author, under: topic, token: token)
+            }
             let blog = PostStore(store: client, postLength: limit)
             for message in messages {
                 show(try await blog.post(user: author, topic: topic, message: message), author, topic)
+            }
+        }
+    }
+
+    private func isForMembers(_ store: any TupleStore, hasToken: Bool) async throws -> Bool {
+        if let membersOnly { return membersOnly }
+        // Only a site with accounts has a default, and nobody can post there without a token.
+        guard hasToken else { return false }
+        do throws(Failure) {
+            return try await SiteAccess.read(from: store, .linearizable) != .open
+        } catch {
+            // A cluster with policies of its own may keep the space from this user.
+            guard error.code == .notAllowed else { throw error }
+            return false
+        }
+    }
+
+    /// Posts through the Mastodon API, because only servers can write members-only posts.
+    private func postForMembers(_ messages: [String], by author: String, under topic: String, token: String)
+        async throws
+    {
+        let web = try await WebClient.find(connection, nil, token: token)
+        let needsLogin = CLIError(
+            .notPermitted,
+            "a members-only post needs `starling login` as \(author); --no-members-only makes a public post")
+        do {
+            let name = try await web.ask("/api/v1/accounts/verify_credentials").member("acct")
+            guard name?.lowercased() == author.lowercased() else { throw needsLogin }
+        } catch let error as CLIError where error.exitCode == .notPermitted { throw needsLogin }
+        // A server of an earlier release would ignore `local_only`, and publish the post.
+        guard try await web.ask("/api/v2/instance")["configuration"]?["statuses"]?["local_only"]?.isTrue == true else {
+            throw CLIError(.failed, "members-only posts work once all servers of this site have been updated")
+        }
+        for message in messages {
+            let fields: JSON = [
+                "status": .string(message), "topic": .string(topic), "visibility": "public", "local_only": true,
+            ]
+            let id = try await web.ask("/api/v1/statuses", [], .POST, fields: fields).member("id") ?? ""
+            if json {
+                Terminal.json(["id": .string(id), "user": .string(author), "topic": .string(topic), "local_only": true])
+            } else {
+                Terminal.line("posted for members under \(topic) as \(author): id \(id)")
             }
         }
     }

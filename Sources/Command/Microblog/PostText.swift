@@ -15,6 +15,7 @@ struct PostText {
     /// The content warning. It is shown instead of the message, unless the user asks for the message.
     var warning = ""
     var visibility = Visibility.public
+    var isMembersOnly = false
     /// Milliseconds since 1970.
     var time: UInt64
 
@@ -30,10 +31,12 @@ struct PostText {
         time = status.member("created_at").flatMap(WrittenTime.milliseconds) ?? post.id.milliseconds
         warning = status.member("spoiler_text") ?? ""
         visibility = status.member("visibility").flatMap(Visibility.init) ?? .public
+        isMembersOnly = status["local_only"]?.isTrue == true
     }
 
     func show(_ warnings: WarningOptions, indent: String = "") {
-        let audience = visibility == .public ? "" : "  \(visibility.rawValue)"
+        let audience =
+            (visibility == .public ? "" : "  \(visibility.rawValue)") + (isMembersOnly ? "  members only" : "")
         Terminal.line("\(indent)\(Self.text(time))  \(post.user) in \(post.topic)  (\(post.id))\(audience)")
         if !warning.isEmpty {
             show("Content warning: \(warning)\(warnings.open ? "" : " (--open shows the text)")", indent)
@@ -53,7 +56,7 @@ struct PostText {
         [
             "id": .string(post.id.description), "time": .string(Self.text(time)), "user": .name(post.user),
             "topic": .string(post.topic), "message": .string(post.message), "warning": .string(warning),
-            "visibility": .string(visibility.rawValue),
+            "visibility": .string(visibility.rawValue), "local_only": .bool(isMembersOnly),
         ]
     }
 

@@ -160,6 +160,9 @@ static const unsigned char queues_mustache[] = {
 static const unsigned char relation_mustache[] = {
 #embed "Templates/relation.mustache"
 };
+static const unsigned char access_mustache[] = {
+#embed "Templates/access.mustache"
+};
 static const unsigned char relays_mustache[] = {
 #embed "Templates/relays.mustache"
 };
@@ -260,6 +263,7 @@ const struct web_resource web_templates[] = {
     {"federation.mustache", federation_mustache, sizeof federation_mustache},
     {"queues.mustache", queues_mustache, sizeof queues_mustache},
     {"relation.mustache", relation_mustache, sizeof relation_mustache},
+    {"access.mustache", access_mustache, sizeof access_mustache},
     {"relays.mustache", relays_mustache, sizeof relays_mustache},
     {"scheduled.mustache", scheduled_mustache, sizeof scheduled_mustache},
     {"search.mustache", search_mustache, sizeof search_mustache},

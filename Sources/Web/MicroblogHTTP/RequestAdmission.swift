@@ -1,10 +1,12 @@
+import Localization
+import WebBasics
 import HTTPServer
 import HTTPTypes
 import HummingbirdCore
 import Microblog
 import TupleSpace
 
-/// Counts requests, and refuses forms of other sites, at a place that all requests pass. So no route is forgotten.
+/// Counts requests, and refuses forms of other sites and visitors of a closed site, at a place that all requests pass. So no route is forgotten.
 package struct RequestAdmission: Sendable {
     package let microblog: Microblog
     package let sessions: WebSessions
@@ -18,6 +20,40 @@ package struct RequestAdmission: Sendable {
     /// - Throws: 403 for a form of another site; 429 if the caller has sent too many requests; 401 if a page of another site uses the tuplespace with an
     ///   unknown token.
     package func admit(_ context: RequestContext) async throws -> Caller {
+        var caller = try await counted(context)
+        guard caller.identity?.userName == nil, try await needsMember(context) else { return caller }
+        if !context.options.isForPrograms, let user = try await sessions.user(context) {
+            caller.identity = BlogCaller.user(user)
+        } else if !VisitorRoutes.contains(context.request.method, context.pattern) {
+            throw Self.refusal(ofVisitor: context)
+        }
+        return caller
+    }
+
+    private func needsMember(_ context: RequestContext) async throws -> Bool {
+        // Health checks and files must answer, however busy the index is.
+        if context.options.counting == .nothing || context.options.isSameForAll,
+            VisitorRoutes.contains(context.request.method, context.pattern)
+        {
+            return false
+        }
+        if context.options.counting == .byToken {
+            // The tuplespace itself refuses unknown tokens.
+            guard !context.request.headers.contains(.authorization), await accounts.isSo() else { return false }
+        }
+        return try await microblog.access.confirmClosed()
+    }
+
+    /// Leads people to the sign-in page. The response is the same whether or not the requested person or post exists.
+    private static func refusal(ofVisitor context: RequestContext) -> any Error {
+        guard !context.options.isForPrograms, [.get, .head].contains(context.request.method) else {
+            return BlogError(.signedOut, "This site is for members only. Sign in first.")
+        }
+        let back = context.path + (context.request.uri.query.map { "?\($0)" } ?? "")
+        return ResponseInstead(.redirect(context.path == "/" ? "/about" : "/login?back=\(PercentCoding.encode(back))"))
+    }
+
+    private func counted(_ context: RequestContext) async throws -> Caller {
         // Pages accept cookies, which some browsers also send with the forms of other sites. Check this first, so that such forms do not use up the
         // person's limit.
         if !context.options.isForPrograms, context.request.method == .post { try OriginCheck.check(context) }

@@ -44,7 +44,7 @@ extension WebPages {
         let usual = await survivesFailure() ? [MessageHTML.escape(About.more(say))] : []
         var frame = await frame(say("About"), at: "/about", viewer)
         frame.preview = LinkPreview(url: "\(context.origin.baseURL)/about", title: site.name, description: description)
-        let admins = microblog.accounts.admins
+        let admins = viewer.user == nil && viewer.access == .closed ? [] : microblog.accounts.admins
         let rule = viewer.hasAccounts ? try await microblog.accounts.signUpRule() : nil
         let view = AboutView(
             frame: frame, name: site.name, description: description,

@@ -93,6 +93,7 @@ package struct WebPages: Sendable {
         addFederatedTimeline(to: &routes)
         addFederation(to: &routes)
         addInvitations(to: &routes)
+        addAccess(to: &routes)
         addStorage(to: &routes)
         addQueues(to: &routes)
         addBackups(to: &routes)

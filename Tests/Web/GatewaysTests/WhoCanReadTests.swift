@@ -140,6 +140,62 @@ struct WhoCanReadTests {
         }
     }
 
+    @Test("members-only posts and closed sites are hidden where the table says so", arguments: [false, true])
+    func members(isClosed: Bool) async throws {
+        let table = try Self.table("members only: visitor")
+        try await withServer { client in
+            let (admin, bob) = (TestBrowser(client, "ann"), TestBrowser(client, "bob"))
+            try await admin.setUp()
+            try await bob.signUp(invitedBy: admin)
+            let ann = Reader(browser: admin, app: try await admin.application())
+            let readers = [
+                Reader(browser: TestBrowser(client, "")), Reader(browser: bob, app: try await bob.application()),
+            ]
+            let first = try await post("the first", by: ann)
+            let more = #","in_reply_to_id":"\#(first)","local_only":\#(!isClosed)"#
+            let id = try await post("findable #tea #findablesecret", more, by: ann)
+            _ = try await ann.app?.ask("POST", "/api/v1/statuses/\(id)/pin")
+            let account = try await ann.get("/api/v1/accounts/lookup?acct=ann").firstMatch(of: /"id":"(\d+)"/)?.1
+            let values = [
+                "FIRST": first, "NAME": "ann", "TOPIC": "tea", "WORD": "findable", "ID": id,
+                "ACCOUNT": String(try #require(account)),
+            ]
+            try await eventually("the words are indexed") { try await ann.get("/search?q=findable").contains(id) }
+            // Streams are open, and responses are cached, before the site closes.
+            var streams: [String: [RawConnection]] = [:]
+            for row in table {
+                for reader in readers.reversed() {
+                    let path = filled(row.path, values)
+                    if path.contains("streaming") {
+                        streams[row.path, default: []].insert(try await reader.listen(path), at: 0)
+                    } else {
+                        _ = try await reader.get(path)
+                    }
+                }
+            }
+            if isClosed { try await admin.setAccess(.closed) }
+            _ = try await ann.app?.ask(
+                "PUT", "/api/v1/statuses/\(id)", #"{"status":"findable #tea #findablesecret edited"}"#)
+            func check(_ row: Row, _ place: Int, _ text: String) {
+                let cell = row.cells[place + (isClosed ? 2 : 0)]
+                #expect(text.contains("findablesecret") == (cell == "shown"), "\(row.path), reader \(place)")
+            }
+            for row in table {
+                if let stream = streams[row.path]?[1] {
+                    check(row, 1, await stream.read(until: "findablesecret") ?? "")
+                    continue
+                }
+                for place in [1, 0] { check(row, place, try await readers[place].get(filled(row.path, values))) }
+            }
+            try await admin.setAccess(.open)
+            _ = try await post("the end #tea", by: ann)
+            for row in table {
+                guard let stream = streams[row.path]?[0] else { continue }
+                check(row, 0, try #require(await stream.read(until: "the end")))
+            }
+        }
+    }
+
     @Test("whom somebody mutes or blocks, and who blocks them, is hidden where the table says so")
     func blocking() async throws {
         let table = try Self.table("somebody you mute")

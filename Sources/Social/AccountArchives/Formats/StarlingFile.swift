@@ -64,7 +64,8 @@ enum StarlingFile {
         add("topic", post.topic.map { .string($0) })
         add("message", .string(post.message))
         add("id", .string(post.id))
-        add("visibility", .string(post.visibility.rawValue))
+        add("visibility", .string(post.visibilityElsewhere.rawValue))
+        if post.details.isMembersOnly { add("members_visibility", .string(post.visibility.rawValue)) }
         if !post.audience.isEmpty { add("audience", .array(post.audience.map { .name($0) })) }
         if !post.details.warning.isEmpty { add("warning", .string(post.details.warning)) }
         if post.details.isSensitive { add("sensitive", true) }
@@ -139,7 +140,8 @@ enum StarlingFile {
             guard let name = topic.string else { throw .unreadable("the topic of post \(number) is not text") }
             post.topic = name
         }
-        if let word = value["visibility"] {
+        post.details.isMembersOnly = value["members_visibility"] != nil
+        if let word = value["members_visibility"] ?? value["visibility"] {
             // An unknown visibility is an error. Otherwise, a private post could become public.
             guard let visibility = word.string.flatMap(Visibility.init) else {
                 let known = Visibility.allCases.map(\.rawValue).joined(separator: ", ")

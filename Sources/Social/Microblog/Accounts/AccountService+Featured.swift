@@ -154,12 +154,15 @@ extension BlogIndex.State {
     fileprivate func featuredTopic(_ id: UInt64, _ key: String, of name: AccountName) -> FeaturedTopic? {
         guard case .record(let record)? = facts[id], let word = record.values.first?.text else { return nil }
         var topic = FeaturedTopic(id: TupleID(id), name: word)
-        guard let posts = person(name)?.posts, let there = topics[key]?.posts else { return topic }
-        let isForAll = canRead(nil)
+        guard let posts = person(name)?.posts else { return topic }
+        // Only members see the profiles of a closed site.
+        let everybody = everybody(amongMembers: members.access == .closed)
+        let lists = localLists(under: key, for: everybody.isMember ? name : nil)
+        guard !lists.isEmpty else { return topic }
         // A program may have written any number of posts.
         var rest = 10_000
         posts.forEach(newestFirst: true) { post in
-            if there.contains(post), isForAll(post) {
+            if lists.contains(where: { $0.contains(post) }), canRead(post, everybody) {
                 topic.posts += 1
                 topic.lastPost = topic.lastPost ?? TupleID(post)
             }

@@ -24,7 +24,7 @@ extension BlogIndex.State {
 
     /// Whether a local or remote post shows under a hashtag.
     func isUnder(_ key: String, _ id: UInt64) -> Bool {
-        topics.contains(id, under: key) ? shows(id, under: key) : remotePosts(under: key)?.contains(id) ?? false
+        hasTopic(id, key) ? shows(id, under: key) : remotePosts(under: key)?.contains(id) ?? false
     }
 
     /// Whether a post is a remote reply to somebody else. The federated timeline leaves these out.

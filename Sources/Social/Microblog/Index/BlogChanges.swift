@@ -6,8 +6,8 @@ package enum BlogChange: Sendable {
     case posted(Post)
     case changed(Post)
     /// A post or boost was removed.
-    /// - Parameter readers: the users who could see it; nil: everybody.
-    case removed(TupleID, by: AccountName, readers: Set<AccountName>?)
+    /// - Parameter readers: the people who could see it.
+    case removed(TupleID, by: AccountName, readers: PostReaders)
     case fact(Fact, id: TupleID)
     /// These posts got a preview of their link.
     case previewed([(post: TupleID, author: AccountName)])
@@ -15,6 +15,16 @@ package enum BlogChange: Sendable {
     case notified(AccountName, BlogIndex.Notification)
     /// A user reported something, or a moderator resolved a report.
     case reported
+}
+
+/// The people who may read a post, apart from blocks.
+package enum PostReaders: Equatable, Sendable {
+    case everybody, members
+    case only(Set<AccountName>)
+
+    package func contains(_ member: AccountName) -> Bool {
+        if case .only(let names) = self { names.contains(member) } else { true }
+    }
 }
 
 /// Passes changes to all listeners at this server.

@@ -44,7 +44,9 @@ extension BlogIndex.State {
         if let old {
             switch old {
             case .boost(let name, let post, _):
-                let readers = isClosedBoost(of: post, by: name) ? Set((followers[name] ?? [:]).keys) : readers(of: post)
+                let readers =
+                    isClosedBoost(of: post, by: name)
+                    ? PostReaders.only(Set((followers[name] ?? [:]).keys)) : readers(of: post)
                 gone = .removed(event.tuple.id, by: name, readers: readers)
             // Apps must reload their filters after a deletion, too.
             case .record(let record) where record.kind == .filter: gone = .fact(old, id: event.tuple.id)
@@ -82,6 +84,8 @@ extension BlogIndex.State {
     private mutating func change(setting fields: [Value], _ id: UInt64, isPresent: Bool) {
         if federation.change(setting: fields, id, isPresent: isPresent) {
             noteFederation()
+        } else if let access = SiteAccess(fields) {
+            members.set(access, id, isPresent: isPresent)
         } else if let choice = PreviewChoice(fields) {
             previews.set(choice, id, isPresent: isPresent)
         } else {

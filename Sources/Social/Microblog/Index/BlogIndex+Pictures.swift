@@ -24,6 +24,16 @@ extension BlogIndex.State {
         return posts.contains { author(ofPost: $0) == owner && canRead($0) }
     }
 
+    /// Whether visitors may see an image. A closed site hides its members' profile pictures, too.
+    func isPublic(picture image: UInt64, of owner: AccountName) -> Bool {
+        members.access == .closed ? owner == PictureService.emojiOwner : isShown(picture: image, of: owner, to: nil)
+    }
+
+    /// The readers whose signatures for an image are valid now.
+    func signedReaders(ofPicture image: UInt64, of owner: AccountName) -> [PictureReaders] {
+        isPosted(picture: image, of: owner) || isOnProfile(picture: image, of: owner) ? [.owner, .readers] : [.owner]
+    }
+
     func isOnProfile(picture image: UInt64, of owner: AccountName) -> Bool {
         guard let account = accounts[owner.key], account.name == owner else { return false }
         return [account.shownProfile.avatar, account.shownProfile.header].contains(TupleID(image))
@@ -52,7 +62,7 @@ extension BlogIndex.State {
         _ image: AttachedPicture, _ record: PictureRecord? = nil, of owner: AccountName, for reader: AccountName?
     ) -> ShownPicture {
         let id = image.id.rawValue
-        let isForAll = isShown(picture: id, of: owner, to: nil)
+        let isForAll = isPublic(picture: id, of: owner)
         return shown(
             image, record ?? media.records[id], of: owner,
             signedFor: isForAll ? nil : reader == owner ? .owner : .readers)

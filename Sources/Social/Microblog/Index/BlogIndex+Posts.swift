@@ -16,7 +16,7 @@ extension BlogIndex.State {
         let isDelivered =
             new?.limited?.remote != nil && new?.isBackfilled == false && limited[key]?.isBackfilled ?? false
         let stays = new != nil && new?.user == former && !isDelivered
-        let readers = new == nil && former != nil ? self.readers(of: key) : nil
+        let readers = new == nil && former != nil ? self.readers(of: key) : .only([])
         let notifiedBefore = mentions(of: key)
         if let former, !stays { disconnect(key, of: former) }
         remove(post: key)
@@ -52,7 +52,7 @@ extension BlogIndex.State {
         }
         // Posts that are not public are on no topic's list, and neither are those from other instances.
         let isRemote = post.limited?.remote != nil
-        let isPublic = post.visibility == .public && !isRemote
+        let isPublic = post.visibility == .public && !isRemote && !post.isMembersOnly
         if isPublic { everything.insert(id) }
         let topic = isPublic ? topics.insert(id, under: post.topic) : PostTable.noTopic
         posts[id] = PostTable.Place(author: Int32(person), topic: topic)
@@ -60,6 +60,7 @@ extension BlogIndex.State {
         if let link = previewedLink(among: references.links) { previews.set(link, of: id) }
         let words = references.hashtags.prefix(Self.wordsPerPost)
         for word in words where isPublic { topics.insert(id, underWord: word) }
+        if post.isMembersOnly, post.visibility == .public { members.insert(id, under: [post.topic] + words) }
         if isRemote, post.visibility == .public { federation.timeline.insert(id, under: words) }
         for name in references.handles where !post.isBackfilled && !isRemote { federation.note(name, in: id) }
         for key in references.users where !post.isBackfilled {
@@ -108,6 +109,7 @@ extension BlogIndex.State {
                 picture(image.id.rawValue, in: id, by: author, isPresent: false)
             }
             polls.schedule(end: old.details.poll?.end, of: id, isPresent: false)
+            if old.details.isMembersOnly { members.remove(id) }
             if old.visibility == .direct {
                 list(direct: id, for: old.audience.filter { !$0.isRemote } + [author], isPresent: false)
             }

@@ -55,9 +55,9 @@ extension BlogIndex.State {
 
     // MARK: - Quote policies
 
-    /// Only the author may quote a post that not everybody can read.
+    /// Only the author may quote a post that not all members can read.
     func quotePolicy(of post: UInt64) -> QuotePolicy {
-        guard isForAll(post) else { return .nobody }
+        guard isForAllMembers(post) else { return .nobody }
         if federation.posts[post] != nil {
             return details(of: post)?.quoteRule?.automatic ?? .everybody
         }
@@ -92,13 +92,14 @@ extension BlogIndex.State {
     /// The maximum number of quotes that are checked in order to count them.
     private static let countedQuotes = 10_000
 
-    /// The number of quotes that everybody may read.
-    func quoteCount(of post: UInt64) -> Int {
+    /// The number of quotes that everybody may read. For a signed-in reader, members-only quotes count, too.
+    func quoteCount(of post: UInt64, for reader: AccountName?) -> Int {
         guard let quotes = quotes[post] else { return 0 }
+        let everybody = everybody(amongMembers: reader != nil)
         let refusal = refusal(ofQuotesOf: post)
         var (count, rest) = (0, Self.countedQuotes)
         quotes.forEach(newestFirst: true) { quote in
-            if isForAll(quote), refusal(quote) == nil { count += 1 }
+            if canRead(quote, everybody), refusal(quote) == nil { count += 1 }
             rest -= 1
             return rest > 0
         }

@@ -19,6 +19,8 @@ extension BlogIndex.State {
         var reader: AccountName?
         /// Whether this stands for everybody, signed in or not. Visitors see only some of the public remote posts.
         var isEverybody = false
+        /// Whether the reader may read members-only posts.
+        var isMember = false
         /// The reader's place in `people`.
         var person: Int?
         /// The numbers of topics that the reader may not read.
@@ -28,6 +30,7 @@ extension BlogIndex.State {
     /// This is no initializer of `ReaderContext`, because Swift passes a copy of each argument to an initializer, and so of the whole state.
     func readerContext(of reader: AccountName?) -> ReaderContext {
         var readerContext = ReaderContext(reader: reader, person: reader.flatMap { numbers[$0] }.map(Int.init))
+        readerContext.isMember = reader.map { !$0.isRemote } ?? false
         for key in topicRights.keys where !isVisible(key, to: reader) {
             if let number = topics.number(ofKey: key) { readerContext.closed.insert(number) }
         }
@@ -36,6 +39,7 @@ extension BlogIndex.State {
 
     /// The same test as `canRead(_:despiteBlocks:)` returns. For many posts, it needs no copy of the state.
     func canRead(_ id: UInt64, _ readerContext: ReaderContext, despiteBlocks: Bool = false) -> Bool {
+        if members.access == .closed, !readerContext.isMember { return false }
         let boost = facts.boosts[id]
         let post = boost?.post ?? id
         guard let place = posts[post] else { return true }
@@ -116,10 +120,11 @@ extension BlogIndex.State {
     /// Whether a reader may read a post that is not public.
     private func mayRead(_ post: UInt64, by author: Int, _ readerContext: ReaderContext) -> Bool {
         // Most posts on a home timeline may be remote, so look at the rest only if it matters.
-        if readerContext.reader != nil, topicRights.isEmpty, limited.visibility(of: post)?.isClosed == false {
+        if readerContext.isMember, topicRights.isEmpty, limited.visibility(of: post)?.isClosed == false {
             return true
         }
         guard let limited = limited[post], isVisible(limited.topic, to: readerContext.reader) else { return false }
+        guard readerContext.isMember || !limited.details.isMembersOnly else { return false }
         guard limited.visibility.isClosed else {
             return readerContext.reader != nil || readerContext.isEverybody || federation.posts[post] == nil
                 || isInLocalThread(post)
@@ -230,12 +235,12 @@ extension BlogIndex.State {
             || !preferences(of: name).hidesFollows && seesProfile(of: name, reader) && isSeen(by: reader)(name)
     }
 
-    /// The person's newest post that everybody may read.
+    /// The person's newest post that all members may read.
     func newestForAll(by person: Int) -> UInt64? {
         // This reads single properties, because copying a whole `Person` is expensive.
         let (posts, closed) = (people[person].posts, people[person].closedPosts)
         if closed == 0 { return posts.newest }
-        let everybody = everybody
+        let everybody = everybody(amongMembers: true)
         var newest: UInt64?
         // The search is limited, because a user may have imported thousands of posts that not everybody may read.
         var rest = closed == posts.count ? 0 : 1_000
@@ -250,8 +255,8 @@ extension BlogIndex.State {
     /// The maximum number of replies that are checked in order to count them.
     private static let countedAnswers = 10_000
 
-    /// The number of replies that everybody may read.
-    func answerCount(of post: UInt64) -> Int {
+    /// The number of replies that everybody may read. For a signed-in reader, members-only replies count, too.
+    func answerCount(of post: UInt64, for reader: AccountName?) -> Int {
         let all = marks.count(.answer, on: post)
         guard all > 0 else { return 0 }
         let hasBlocks = posts[post].map { !people[Int($0.author)].blocked.isEmpty } ?? false
@@ -259,7 +264,7 @@ extension BlogIndex.State {
             !limited.isEmpty || !topicRights.isEmpty || hasSuspensions || hasBlocks
                 || details(of: post)?.replyRule != nil
         else { return all }
-        let everybody = everybody
+        let everybody = everybody(amongMembers: reader != nil)
         var (count, rest) = (0, Self.countedAnswers)
         marks.forEachAnswer(to: post, newestFirst: true) { reply in
             if canRead(reply, everybody), !isUnwelcome(reply, below: post) { count += 1 }
@@ -278,20 +283,24 @@ extension BlogIndex.State {
     }
 
     /// Whether everybody may read a post. Visitors who are not signed in may still not see it here, if it is remote.
-    func isForAll(_ post: UInt64) -> Bool { canRead(post, everybody) }
+    func isForAll(_ post: UInt64) -> Bool { canRead(post, everybody(amongMembers: false)) }
 
-    private var everybody: ReaderContext {
+    /// Whether every signed-in user may read a post.
+    func isForAllMembers(_ post: UInt64) -> Bool { canRead(post, everybody(amongMembers: true)) }
+
+    func everybody(amongMembers: Bool) -> ReaderContext {
         var readerContext = readerContext(of: nil)
-        readerContext.isEverybody = true
+        (readerContext.isEverybody, readerContext.isMember) = (true, amongMembers)
         return readerContext
     }
 
-    /// The users who may read a post; nil: everybody. Some of them may block the author, or be blocked: see `isBlocked`.
-    func readers(of post: UInt64) -> Set<AccountName>? {
-        guard let place = posts[post] else { return [] }
-        if isForAll(post) { return nil }
+    /// The users who may read a post. Some of them may block the author, or be blocked: see `isBlocked`.
+    func readers(of post: UInt64) -> PostReaders {
+        guard let place = posts[post] else { return .only([]) }
+        if isForAll(post) { return .everybody }
+        if isForAllMembers(post) { return .members }
         let author = people[Int(place.author)].name
-        if isSuspended(author) { return [author] }
+        if isSuspended(author) { return .only([author]) }
         var readers: Set<AccountName>?
         if let limited = limited[post], limited.visibility.isClosed {
             readers = limited.audience
@@ -301,6 +310,6 @@ extension BlogIndex.State {
         if let rights = topicRights[topic], rights.isPrivate {
             readers = readers?.intersection(rights.readers) ?? Set(rights.readers)
         }
-        return (readers ?? []).union([author])
+        return .only((readers ?? []).union([author]))
     }
 }

@@ -14,6 +14,7 @@ extension BlogIndex.State {
         if let found = newestAtHome(of: person, page, where: isShown) { return found }
         var lists = [person.posts, person.boosts] + person.topics.keys.compactMap { topics[$0]?.posts }
         lists += person.topics.keys.compactMap(remotePosts(under:))
+        lists += person.topics.keys.compactMap(membersPosts(under:))
         let hidden = Set([person.muted, person.blocked].flatMap(\.keys).compactMap { numbers[$0] })
         for place in person.followed where !hidden.contains(place) {
             // This reads single properties, because copying a whole `Person` is expensive, and there may be thousands.
@@ -132,7 +133,7 @@ extension BlogIndex.State {
     }
 
     func everything(for name: AccountName?, _ page: StatusPage) -> PageIDs {
-        page.merge([everything], where: isListed(for: name))
+        page.merge(localLists(for: name), where: isListed(for: name))
     }
 
     func topic(_ topic: String, for name: AccountName?, _ page: StatusPage) -> PageIDs {
@@ -151,7 +152,9 @@ extension BlogIndex.State {
         let places = topic.map { conditions.anyTopics.reduce(keys($0)) { $0.union(keys($1)) } }
         let (all, none) = (conditions.allTopics.map(keys), conditions.noTopics.map(keys))
         let isListed = isListed(for: name)
-        var lists = conditions.origin == .remote ? [] : places?.compactMap { topics[$0]?.posts } ?? [everything]
+        var lists =
+            conditions.origin == .remote
+            ? [] : places?.flatMap { localLists(under: $0, for: name) } ?? localLists(for: name)
         if conditions.origin != .local, name != nil {
             lists += places?.compactMap(remotePosts(under:)) ?? [federation.timeline.posts]
         }
@@ -183,7 +186,7 @@ extension BlogIndex.State {
                 guard !details.isSensitive, details.warning.isEmpty else { return false }
             }
             return topic.map(PostRules.plain(topic:)).map {
-                topics.contains(id, under: $0) || federation.timeline.hashtags.contains(id, under: $0)
+                hasTopic(id, $0) || federation.timeline.hashtags.contains(id, under: $0)
             } ?? true
         }
     }

@@ -79,12 +79,19 @@ extension BlogIndex.State {
         return { topic in
             guard isVisible(topic.key, to: reader) else { return false }
             var (isKnown, rest) = (false, StatusPage.lookedAt)
-            topic.posts.forEach(newestFirst: true) { id in
-                (isKnown, rest) = (canRead(id), rest - 1)
-                return !isKnown && rest > 0
+            for list in lists(of: topic, for: reader) where !isKnown {
+                list.forEach(newestFirst: true) { id in
+                    (isKnown, rest) = (canRead(id), rest - 1)
+                    return !isKnown && rest > 0
+                }
             }
             return isKnown
         }
+    }
+
+    /// Avoids looking the topic up again on a site without members-only posts.
+    private func lists(of topic: TopicTable.Topic, for reader: AccountName?) -> [IDList] {
+        members.posts.isEmpty ? [topic.posts] : localLists(under: topic.key, for: reader)
     }
 
     func summary(of topic: TopicTable.Topic, for reader: AccountName?, now: UInt64) -> TopicSummary {
@@ -92,18 +99,29 @@ extension BlogIndex.State {
         let midnight = now / Self.day * Self.day
         var people: Set<AccountName> = []
         let canRead = canRead(reader)
-        topic.posts.forEach(above: clock.firstID(at: midnight).rawValue, newestFirst: true) { id in
-            guard canRead(id) else { return true }
-            summary.postsToday += 1
-            if let author = author(ofPost: id) { people.insert(author) }
-            return true
+        for list in lists(of: topic, for: reader) {
+            summary.posts += list.count
+            list.forEach(above: clock.firstID(at: midnight).rawValue, newestFirst: true) { id in
+                guard canRead(id) else { return true }
+                summary.postsToday += 1
+                if let author = author(ofPost: id) { people.insert(author) }
+                return true
+            }
         }
-        (summary.posts, summary.peopleToday) = (topic.posts.count, people.count)
+        summary.peopleToday = people.count
         // Posts in private topics may name this one, too.
         var rest = StatusPage.lookedAt
         for number in topicRights.keys.filter({ !isVisible($0, to: reader) }).compactMap(topics.number(ofKey:)) {
             topics.topics[Int(number)].posts.forEach(newestFirst: true) { id in
                 if posts[id]?.topic == number, topic.posts.contains(id) { summary.posts -= 1 }
+                rest -= 1
+                return rest > 0
+            }
+        }
+        guard reader != nil, let listed = membersPosts(under: topic.key) else { return summary }
+        for key in topicRights.keys where !isVisible(key, to: reader) {
+            membersPosts(under: key)?.forEach(newestFirst: true) { id in
+                if listed.contains(id), limited[id]?.topic == key { summary.posts -= 1 }
                 rest -= 1
                 return rest > 0
             }

@@ -17,6 +17,7 @@ package final class BlogIndex: Sendable {
         var everything = IDList()
         /// Posts whose tuples are in `BlogSpaces.limited`.
         var limited = LimitedTable()
+        var members = MembersTable()
         /// Favourites, boosts, replies and what else is said about posts.
         var marks = MarkTable()
         /// By post, the posts that quote it, as their authors claim. Posts without quotes have no entry.

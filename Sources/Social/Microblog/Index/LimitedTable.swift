@@ -9,6 +9,7 @@ struct LimitedTable: Sendable {
         /// The place in `visibilities`.
         var visibility: UInt8
         var isBackfilled: Bool
+        var isMembersOnly: Bool
     }
 
     private var rows = IDTable<Row>()
@@ -38,7 +39,8 @@ struct LimitedTable: Sendable {
             rows[id] = Row(
                 tuple: newValue.tuple, topic: topics.add(newValue.topic),
                 details: details.add(newValue.details, isCommon: newValue.details.areCommon),
-                visibility: UInt8(visibility), isBackfilled: newValue.isBackfilled)
+                visibility: UInt8(visibility), isBackfilled: newValue.isBackfilled,
+                isMembersOnly: newValue.details.isMembersOnly)
         }
     }
 
@@ -47,6 +49,8 @@ struct LimitedTable: Sendable {
 
     /// The same as `self[id]?.visibility`, but faster.
     func visibility(of id: UInt64) -> Visibility? { rows[id].map(Self.visibility) }
+
+    func isMembersOnly(_ id: UInt64) -> Bool { rows[id]?.isMembersOnly ?? false }
 
     mutating func removeValue(forKey id: UInt64) -> BlogIndex.Limited? {
         defer { self[id] = nil }

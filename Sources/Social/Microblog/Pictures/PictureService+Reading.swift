@@ -46,6 +46,14 @@ extension PictureService {
         index.read { $0.shown(AttachedPicture(id, record), record, of: record.owner, for: record.owner) }
     }
 
+    /// The address of an avatar or header for apps, which send no token when they load pictures.
+    package func address(ofProfilePicture id: TupleID, of owner: AccountName) -> String {
+        index.read { state in
+            guard state.members.access == .closed, let secret = state.settings.secret else { return "/media/\(id)" }
+            return "/media/\(id)?key=\(BlogIndex.State.key(ofPicture: id.rawValue, of: owner, for: .readers, secret))"
+        }
+    }
+
     package func descriptions(ofProfile account: Account) -> ProfileDescriptions {
         let profile = account.shownProfile
         var descriptions = ProfileDescriptions()
@@ -85,10 +93,10 @@ extension PictureService {
         let (isOnProfile, isForAll, isTheirs, rightKeys) = index.read { state in
             (
                 state.isOnProfile(picture: id.rawValue, of: owner),
-                state.isShown(picture: id.rawValue, of: owner, to: nil),
+                state.isPublic(picture: id.rawValue, of: owner),
                 reader.map { $0 == owner || state.isShown(picture: id.rawValue, of: owner, to: $0) } ?? false,
                 // After all posts with the picture are deleted, only its owner's key is valid.
-                (state.isPosted(picture: id.rawValue, of: owner) ? [.owner, .readers] : [.owner]).compactMap {
+                state.signedReaders(ofPicture: id.rawValue, of: owner).compactMap {
                     (readers: BlogIndex.State.PictureReaders) in
                     state.settings.secret.map {
                         BlogIndex.State.key(ofPicture: id.rawValue, of: owner, for: readers, $0)

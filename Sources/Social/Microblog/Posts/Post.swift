@@ -36,6 +36,8 @@ package struct Post: Hashable, Sendable, Identifiable {
 
     package var visibility: Visibility { limited?.visibility ?? .public }
 
+    var isMembersOnly: Bool { limited?.details.isMembersOnly ?? false }
+
     /// Prepares a tuple for import. The message of a post becomes plain, as if its author had posted it here. Other tuples stay as they are.
     package static func plain(_ tuple: Tuple) -> Tuple {
         guard let post = Post(StoredTuple(id: TupleID(0), tuple: tuple)) else { return tuple }

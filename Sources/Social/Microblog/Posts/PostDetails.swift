@@ -14,6 +14,8 @@ package struct PostDetails: Hashable, Sendable {
     /// The application that sent the post; nil if unknown.
     package var application: String?
 
+    /// Whether only signed-in local users may read the post. This counts only in `BlogSpaces.limited`, which programs cannot write.
+    package var isMembersOnly = false
     package var isMarkdown = false
     /// The people who may reply, besides those whom the post mentions; nil for everybody.
     var replyRule: InteractionRule?
@@ -39,6 +41,7 @@ package struct PostDetails: Hashable, Sendable {
     init(_ entries: [Value.MapEntry], isRemote: Bool = false) {
         isMarkdown = entries["format"]?.text == "markdown"
         needsQuoteApproval = entries["asks"] == .bool(true)
+        isMembersOnly = entries["local"] == .bool(true)
         replyRule = entries["replies"]?.text.flatMap(InteractionRule.init(text:))
         replySeal = entries["seal"]?.id
         if isRemote {
@@ -83,6 +86,7 @@ package struct PostDetails: Hashable, Sendable {
             "warning": warning.isEmpty ? nil : .string(warning), "sensitive": isSensitive ? .bool(true) : nil,
             "language": language.map { .string($0) }, "images": images.isEmpty ? nil : .list(images.map(\.value)),
             "poll": poll?.value, "application": application.map { .string($0) },
+            "local": isMembersOnly ? .bool(true) : nil,
         ])
     }
 }

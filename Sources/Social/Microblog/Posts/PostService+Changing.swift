@@ -19,7 +19,11 @@ extension PostService {
         (details.application, details.replyRule, details.needsQuoteApproval) = (
             old.application, old.replyRule, old.needsQuoteApproval
         )
-        details.replySeal = old.replySeal
+        (details.replySeal, details.isMembersOnly) = (old.replySeal, post.isMembersOnly)
+        if post.isMembersOnly {
+            let known = mentioned(in: post.message)
+            try refuseRemote(among: mentioned(in: message).filter { !known.contains($0) })
+        }
         // The post may be from a time with a higher limit.
         let length = PostRules.length(
             of: old.words(of: post.message, quoting: index.read { $0.quoted(by: id.rawValue) }.map { TupleID($0) }))

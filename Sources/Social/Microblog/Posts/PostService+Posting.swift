@@ -18,7 +18,9 @@ extension PostService {
         authorizedBy guarded: Transaction.Guard? = nil
     ) async throws -> Status {
         // Nobody waits for a scheduled post. Its author is notified if it cannot be delivered.
-        if draft.written == nil, guarded == nil { try await federation.check(recipientsOf: draft, by: user) }
+        if draft.written == nil, guarded == nil, !draft.details.isMembersOnly {
+            try await federation.check(recipientsOf: draft, by: user)
+        }
         var (post, parent, draft) = try await prepare(draft, as: user)
         if let quoted = draft.quoted { try await confirmQuote(of: quoted.post, by: user) }
         let images = draft.details.images.map(\.id)
@@ -49,6 +51,7 @@ extension PostService {
         }
         if let parent { try await checkReply(in: &draft, to: parent.id.rawValue, as: user) }
         try await checkQuote(in: &draft, answering: parent, as: user)
+        try checkMembers(in: &draft, answering: parent)
         let words = Self.words(draft.message, draft.details, quoting: draft.quoted?.post)
         let topic = topic(of: draft, words, answering: parent, by: user)
         try PostRules.check(
@@ -64,7 +67,7 @@ extension PostService {
             try await database.openLimited()
             post.limited = LimitedPost(tuple: TupleID(0), details: draft.details)
         }
-        if post.visibility == .private, !post.isBackfilled {
+        if post.visibility == .private, !post.isBackfilled, !post.isMembersOnly {
             post.limited?.isShared = index.read { state in
                 // Otherwise anybody in the world could follow the author and read the post.
                 state.federation.isOn && state.requests.approves(user.name)
@@ -154,7 +157,7 @@ extension PostService {
 
     /// Returns nil for a post that every client may receive.
     private func limits(of draft: Draft, _ message: String, answering parent: Post?) async throws -> LimitedPost? {
-        let isForAll = draft.visibility == .public && draft.written == nil
+        let isForAll = draft.visibility == .public && draft.written == nil && !draft.details.isMembersOnly
         guard !isForAll || !draft.details.warning.isEmpty else { return nil }
         do {
             try await database.openLimited()

@@ -15,7 +15,7 @@ extension PostService {
         if content.visibility == .direct {
             throw BlogError(.notFound, "Nobody can quote a post for mentioned people only.")
         }
-        guard index.read({ $0.isForAll(post.rawValue) }) else {
+        guard index.read({ $0.isForAllMembers(post.rawValue) }) else {
             throw BlogError(.notFound, "Not everybody can read this post, so only its author can quote it.")
         }
         throw Self.refusal(by: author.name, content.quotePolicy)
@@ -37,6 +37,7 @@ extension PostService {
         if draft.details.needsQuoteApproval { try database.requireRichPosts() }
         // Everybody who can read the quote should be able to read the quoted post.
         if post.visibility == .private, !draft.visibility.isClosed { draft.visibility = .private }
+        if post.details.isMembersOnly { draft.details.isMembersOnly = true }
         guard draft.visibility == .direct, author.name != user.name, parent?.user != author.name,
             !mentioned(in: draft.message).contains(author.name)
         else { return }

@@ -9,9 +9,10 @@ extension PostService {
         _ draft: Draft, at time: UInt64, as user: SignedInUser, key: IdempotencyKey? = nil
     ) async throws -> ScheduledPost {
         var draft = draft
-        // Fix the topic now. If the parent post is deleted before the time comes, the topic could be another one, which
-        // more people can read.
-        draft.topic = try await prepare(draft, as: user).post.topic
+        // Fix the topic and the readers now. If the parent post is deleted before the time comes, more people could
+        // read the post otherwise.
+        let post = try await prepare(draft, as: user).post
+        (draft.topic, draft.details.isMembersOnly) = (post.topic, post.isMembersOnly)
         // The change of `time` moves the end of the poll, so that it will be open as long as it would be now.
         var later = ScheduledPost(by: user.name, draft, at: clock.now)
         later.time = time

@@ -25,6 +25,7 @@ struct LatestState: Equatable, Sendable {
     /// In ascending order.
     var posts: [UInt64] = []
     var lastBackup: Backup?
+    var access = SiteAccess.open
     /// The tuples by which people block or mute each other, or block an instance.
     var blocks: [[Value]] = []
     /// The rules that block or limit an instance or a remote actor.
@@ -64,6 +65,7 @@ struct LatestState: Equatable, Sendable {
         for rule in rules { add([.string("rule")] + rule.fields) }
         for actor in actors { add([.string("actor")] + actor.fields) }
         if let lastBackup { add(lastBackup.fields) }
+        if access != .open { add(access.fields) }
         var last: UInt64 = 0
         for start in stride(from: 0, to: posts.count, by: Self.postsPerTuple) {
             // Ids grow with time, so their distances take few bytes.
@@ -130,6 +132,7 @@ struct LatestState: Equatable, Sendable {
         case ("rule", 4): if let rule = HostRule(Array(fields[1...])) { rules.append(rule) }
         case ("actor", 4): if let actor = RemotePerson(Array(fields[1...])) { actors.append(actor) }
         case ("backup", 2): lastBackup = Backup(fields)
+        case ("access", 2): access = SiteAccess(fields) ?? .closed
         case ("posts", 2):
             var last = posts.last ?? 0
             let isWhole = (fields[1].bytes ?? []).withUnsafeBytes { raw -> Bool in
@@ -153,6 +156,7 @@ extension LatestState {
     /// Replaces everything that the index has, too.
     mutating func update(from index: BlogIndex.State) {
         sessions = index.accounts.sessions
+        access = index.members.access
         accounts = index.accounts.byKey.merging(index.accounts.deleted, uniquingKeysWith: { active, _ in active })
             .mapValues { Standing(role: $0.role, standing: $0.standing) }
         // Posts from other instances expire by themselves. A restore must not take that for deletions.

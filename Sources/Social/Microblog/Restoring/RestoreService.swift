@@ -37,6 +37,7 @@ package struct RestoreService: BlogService {
             let now = try await latestState()
             // A backup that is newer than the other state has nothing to learn from it.
             if now.isOlder(than: later, restoredAt: restored.time, clock) {
+                try await AccessService(database: database).restore(later.access)
                 // No backup can know of itself.
                 if let last = later.lastBackup, last.time > now.lastBackup?.time ?? 0 {
                     try await backups.site.remember(last)

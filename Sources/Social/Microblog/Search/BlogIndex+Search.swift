@@ -62,7 +62,7 @@ extension BlogIndex.State {
         case .time(let above, let below): return id > above && id < below
         case .topic(let name):
             let key = TopicTable.key(name)
-            return topics.contains(id, under: name) && shows(id, under: key) || limited[id]?.topic == key
+            return hasTopic(id, name) && shows(id, under: key) || limited[id]?.topic == key
         case .library:
             guard let reader, let person else { return false }
             return author(ofPost: id) == reader || isMarked(id, .favourite, by: reader)

@@ -5,17 +5,14 @@ extension TimelineService {
     package func activity(inNewest count: Int, for reader: AccountName?) -> Activity {
         index.read { state in
             let isListed = state.isListed(for: reader)
-            var (topics, people, rest) = (Tally(), Tally(), count)
-            state.everything.forEach(newestFirst: true) { id in
-                if isListed(id), let place = state.posts[id] {
-                    topics.add(place.topic)
-                    people.add(place.author)
-                }
-                rest -= 1
-                return rest > 0
+            var (topics, people) = (Tally(), Tally())
+            for id in state.newestLocal(count, for: reader) {
+                guard isListed(id), let place = state.posts[id] else { continue }
+                topics.add(place.topic == PostTable.noTopic ? state.topicNumbers(of: id, at: place)[0] : place.topic)
+                people.add(place.author)
             }
             return Activity(
-                topics: topics.counts.map { .init(name: state.topics.name(of: $0.number), posts: $0.posts) },
+                topics: topics.counts.map { .init(name: state.topic(numbered: $0.number).name, posts: $0.posts) },
                 users: people.counts.map { .init(name: state.people[Int($0.number)].name.text, posts: $0.posts) })
         }
     }

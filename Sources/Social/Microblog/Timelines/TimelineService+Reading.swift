@@ -202,7 +202,7 @@ extension TimelineService {
         let wanted = TopicTable.key(PostRules.plain(topic: text))
         return index.read { state in
             let isKnown = state.isKnown(to: reader)
-            let found = state.topics.topics.filter { $0.key.hasPrefix(wanted) && isKnown($0) }
+            let found = state.topicsBeginning(with: wanted, for: reader).filter(isKnown)
             return found.sorted { ($1.posts.count, $0.name) < ($0.posts.count, $1.name) }.dropFirst(offset)
                 .prefix(limit).map { state.summary(of: $0, for: reader, now: now) }
         }
@@ -213,7 +213,7 @@ extension TimelineService {
     ) {
         index.read { state in
             let name = state.readName(ofTopic: name)
-            let topic = state.topics[name].flatMap { state.isKnown(to: reader)($0) ? $0 : nil }
+            let topic = state.topic(named: name, for: reader).flatMap { state.isKnown(to: reader)($0) ? $0 : nil }
             return (
                 topic.map { state.summary(of: $0, for: reader, now: now) } ?? TopicSummary(name: name),
                 reader.flatMap { state.person($0)?.topics[TopicTable.key(name)] } != nil
@@ -232,6 +232,8 @@ extension TimelineService {
     func posts(_ ids: [TupleID], for reader: AccountName?) async throws -> [Post?] {
         // Without the index, this server does not know who may read a post.
         guard index.isReady else { throw BlogError.reading }
+        // The tuplespace would refuse the whole request of a visitor to a closed site.
+        if reader == nil, index.read({ $0.members.access == .closed }) { return ids.map { _ in nil } }
         let limited = index.read { state in ids.map { state.limited[$0.rawValue].map { TupleID($0.tuple) } } }
         let open = zip(ids, limited).compactMap { id, tuple in tuple == nil ? id : nil }
         // Ask once for each space, however many posts there are.
@@ -271,6 +273,7 @@ extension BlogIndex.State {
         let claims = numbers[post.user].flatMap { self.claims(of: post.id.rawValue, by: $0) }
         if let details = post.limited?.details ?? claims?.details {
             view.details = details
+            view.details.isMembersOnly = post.isMembersOnly
             view.pictures =
                 federation.refusesPictures(of: post.user)
                 ? []
@@ -295,9 +298,9 @@ extension BlogIndex.State {
         view.parent = claims?.parent.map { .init(post: TupleID($0.post), account: author($0.author)) }
         view.isParentGone = claims?.parent.map { !isKnown(parent: $0.post, to: reader) } ?? false
         view.edited = claims?.edited.map(TupleID.init)
-        view.quotes = quoteCount(of: post.id.rawValue)
+        view.quotes = quoteCount(of: post.id.rawValue, for: reader)
         if marks.contains(post.id.rawValue) {
-            view.replies = answerCount(of: post.id.rawValue)
+            view.replies = answerCount(of: post.id.rawValue, for: reader)
             view.boosts = max(
                 0, shownCount(.boost, on: post.id.rawValue) - (federation.closedBoosts[post.id.rawValue]?.count ?? 0))
             view.favourites = shownCount(.favourite, on: post.id.rawValue)
@@ -367,7 +370,8 @@ extension TimelineService {
             let isRemote =
                 origin != .local && reader != nil && state.federation.timeline.posts.contains(id)
                 && !state.isRemoteReply(id)
-            return (isRemote || origin != .remote && state.everything.contains(id)) && state.isListed(for: reader)(id)
+            let isLocal = origin != .remote && (state.everything.contains(id) || state.members.posts.contains(id))
+            return (isRemote || isLocal) && state.isListed(for: reader)(id)
         }
     }
 

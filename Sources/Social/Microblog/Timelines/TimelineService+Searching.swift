@@ -59,7 +59,7 @@ extension TimelineService {
                 return state.account(state.readName(ofUser: name)) == nil ? Phrase("There is no account \(name).") : nil
             case .library: return reader == nil ? BlogError.signedOut.phrase : nil
             case .topic(let name):
-                let topic = state.topics[state.readName(ofTopic: name)]
+                let topic = state.topic(named: state.readName(ofTopic: name), for: reader)
                 return topic.map(state.isKnown(to: reader)) ?? false ? nil : Phrase("No posts about “\(name)”")
             default: return nil
             }

@@ -110,46 +110,39 @@ extension BlogIndex.State {
 
     /// The authors of the newest posts that the reader may know of, without duplicates.
     fileprivate func lastToPost(for reader: AccountName?) -> [AccountName] {
-        var (names, known, rest) = ([AccountName](), Set<AccountName>(), Self.lookedAt)
+        var (names, known) = ([AccountName](), Set<AccountName>())
         let canRead = canRead(reader)
-        everything.forEach(newestFirst: true) { id in
+        for id in newestLocal(Self.lookedAt, for: reader) {
             if canRead(id), let author = author(ofPost: id), known.insert(author).inserted { names.append(author) }
-            rest -= 1
-            return rest > 0
         }
         return names
     }
 
     fileprivate func popularTopics(for reader: AccountName?) -> [TopicTable.Topic] {
-        var (people, newest, rest) = ([Int32: Set<Int32>](), [Int32](), Self.lookedAt)
+        var (people, newest) = ([Int32: Set<Int32>](), [Int32]())
         let isListed = isListed(for: reader)
-        everything.forEach(newestFirst: true) { id in
-            if isListed(id), let place = posts[id] {
-                for topic in topics.numbers(of: id, postedTo: place.topic)
-                where topicRights.isEmpty || shows(id, under: topics.key(of: topic)) {
-                    if people[topic] == nil { newest.append(topic) }
-                    people[topic, default: []].insert(place.author)
-                }
+        for id in newestLocal(Self.lookedAt, for: reader) {
+            guard isListed(id), let place = posts[id] else { continue }
+            for number in topicNumbers(of: id, at: place)
+            where topicRights.isEmpty || shows(id, under: topic(numbered: number).key) {
+                if people[number] == nil { newest.append(number) }
+                people[number, default: []].insert(place.author)
             }
-            rest -= 1
-            return rest > 0
         }
-        return newest.enumerated().map { (place: $0, people: people[$1]?.count ?? 0, topic: topics.topics[Int($1)]) }
+        return newest.enumerated().map { (place: $0, people: people[$1]?.count ?? 0, topic: topic(numbered: $1)) }
             // Most posts name no topic. They are in `general`, which is none that people choose.
             .filter { $0.topic.name != Post.noTopic && isVisible($0.topic.key, to: reader) }
             .sorted { ($1.people, $0.place) < ($0.people, $1.place) }.map(\.topic)
     }
 
     fileprivate func popular(for reader: AccountName?) -> [UInt64] {
-        var (found, rest) = ([(id: UInt64, count: Int)](), Self.lookedAt)
+        var found: [(id: UInt64, count: Int)] = []
         let isListed = isListed(for: reader)
-        everything.forEach(newestFirst: true) { id in
+        for id in newestLocal(Self.lookedAt, for: reader) {
             if isListed(id), let author = author(ofPost: id), preferences(of: author).isDiscoverable {
                 let counts = [.boost, .favourite, .answer].map { marks.count($0, on: id) }
                 found.append((id, counts.reduce(0, +)))
             }
-            rest -= 1
-            return rest > 0
         }
         return found.sorted { ($0.count, $0.id) > ($1.count, $1.id) }.map(\.id)
     }

@@ -11,6 +11,8 @@ package struct RequestContext: Sendable {
     package let path: String
     /// The options of the request's route.
     package var options = RouteOptions.page
+    /// The pattern of the request's route.
+    package var pattern = ""
     /// The path's variable components by name, percent-decoded.
     package var parameters: [String: String] = [:]
     package var query: [(name: String, value: String)] = []

@@ -21,7 +21,7 @@ extension Entities {
         let source = EntityCache.AccountSource(
             account: account, people: people(namedBy: account.shownProfile),
             preferences: microblog.accounts.preferences(of: account.name),
-            descriptions: microblog.pictures.descriptions(ofProfile: account),
+            descriptions: microblog.pictures.descriptions(ofProfile: account), isSigned: microblog.access.isClosed,
             emoji: microblog.pictures.emoji(of: account))
         let written = kept.accounts.text(about: account.id.rawValue, at: origin, of: source) {
             lasting(source).writtenMembers
@@ -96,13 +96,17 @@ extension Entities {
 
     func avatar(of account: Account) -> String {
         origin
-            + (account.remoteAvatar ?? account.shownProfile.avatar.map { "/media/\($0)" }
+            + (account.remoteAvatar ?? account.shownProfile.avatar.map {
+                microblog.pictures.address(ofProfilePicture: $0, of: account.name)
+            }
                 ?? "/avatars/\(PercentCoding.encode(account.name.text)).png")
     }
 
     private func header(of account: Account) -> String {
         origin
-            + (account.remoteHeader ?? account.shownProfile.header.map { "/media/\($0)" }
+            + (account.remoteHeader ?? account.shownProfile.header.map {
+                microblog.pictures.address(ofProfilePicture: $0, of: account.name)
+            }
                 ?? "/headers/\(PercentCoding.encode(account.name.text)).png")
     }
 

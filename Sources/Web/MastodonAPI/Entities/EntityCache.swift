@@ -15,6 +15,8 @@ final class EntityCache: Sendable {
         var people: [Account]
         var preferences: Preferences
         var descriptions = ProfileDescriptions()
+        /// Whether the site is closed, so that the addresses of profile pictures have signatures.
+        var isSigned = false
         var emoji: [CustomEmoji] = []
     }
 

@@ -94,6 +94,7 @@ extension MastodonAPI {
 
     /// The account that is named as the contact, or the first admin's.
     private func contactAccount(_ call: Call) -> JSON {
+        guard call.user != nil || !microblog.access.isClosed else { return .null }
         let contact = microblog.site.current.contact
         let named = contact.hasPrefix("@") ? microblog.accounts.account(named: AccountName(contact)) : nil
         let account = named.flatMap { $0.standing == .active ? $0 : nil } ?? microblog.accounts.admins.first
@@ -104,7 +105,7 @@ extension MastodonAPI {
 
     private func instance(_ call: Call) async throws -> Response {
         let rule = try await microblog.accounts.signUpRule()
-        let counts = microblog.site.counts(now: microblog.clock.now)
+        let counts = microblog.publishedCounts
         return call.respond([
             // Clients expect only the host and port as `uri`, and fail if `streaming_api` is null.
             "uri": .string(microblog.federation.setting?.accountDomain ?? call.context.origin.host),
@@ -131,7 +132,7 @@ extension MastodonAPI {
             "title": .string(microblog.site.current.name),
             "version": .string(Self.version),
             "source_url": "", "description": .string(description),
-            "usage": ["users": ["active_month": .count(microblog.site.counts(now: microblog.clock.now).active)]],
+            "usage": ["users": ["active_month": .count(microblog.publishedCounts.active)]],
             "thumbnail": [
                 "url": thumbnail, "description": "", "blurhash": .string(Self.thumbnailBlurHash),
                 "versions": ["@1x": thumbnail, "@2x": thumbnail],
@@ -143,8 +144,8 @@ extension MastodonAPI {
                     "privacy_policy": about, "terms_of_service": nil,
                 ], "vapid": ["public_key": .string(pushKey)], "translation": ["enabled": false],
                 "timelines_access": [
-                    "live_feeds": Self.openToAll, "hashtag_feeds": Self.openToAll,
-                    "trending_link_feeds": Self.openToAll,
+                    "live_feeds": feedAccess, "hashtag_feeds": feedAccess,
+                    "trending_link_feeds": feedAccess,
                 ], "limited_federation": .bool(microblog.federation.setting?.isOnlyForAllowed ?? false),
             ]),
             "registrations": [
@@ -155,9 +156,11 @@ extension MastodonAPI {
         ])
     }
 
-    /// Visitors can read the public timelines. The one of remote posts is empty: such posts appear only on home
-    /// timelines.
-    private static let openToAll: JSON = ["local": "public", "remote": "public"]
+    /// Visitors can read the public timelines, unless the site is closed. They never see remote posts there.
+    private var feedAccess: JSON {
+        let readers: JSON = microblog.access.isClosed ? "authenticated" : "public"
+        return ["local": readers, "remote": readers]
+    }
 
     /// The BlurHash of the file in `WebResources` (blurha.sh).
     private static let thumbnailBlurHash = "LLR:A{t7~pt7%2ayayoe_2ay4.j["
@@ -187,6 +190,7 @@ extension MastodonAPI {
             ],
             "statuses": [
                 "max_characters": .count(microblog.site.current.postLength),
+                "local_only": .bool(microblog.database.knowsRichPosts),
                 "supported_mime_types": ["text/plain", "text/markdown"],
                 "max_media_attachments": .count(BlogLimits.picturesPerPost),
                 "characters_reserved_per_url": .count(PostRules.linkLength),

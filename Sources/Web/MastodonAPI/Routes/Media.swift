@@ -99,7 +99,8 @@ extension MastodonAPI {
     private func picture(_ context: RequestContext, isSmall: Bool) async throws -> Response {
         let key = context.query.first { $0.name == "key" }?.value
         // Pages and clients have an address with a key if they need one. Programs may send a token instead.
-        let reader = try? await microblog.sessions.user(showing: context.applicationToken)?.name
+        var reader = context.user?.name
+        if reader == nil { reader = try? await microblog.sessions.user(showing: context.applicationToken)?.name }
         guard let id = UInt64(context.parameter("id")),
             let found = try await microblog.pictures.findPicture(TupleID(id), key: key, for: reader)
         else {

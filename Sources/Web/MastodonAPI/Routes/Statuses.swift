@@ -31,6 +31,9 @@ extension MastodonAPI {
             var details = try await details(call, user)
             // Many clients send neither a language nor a format, so keep the old ones.
             let old = try await microblog.timelines.status(id, for: user.name).original.post.details
+            guard old.isMembersOnly || Self.isLocalOnly(call.parameters) != true else {
+                throw APIError.invalid("an edit cannot make a post 'local_only'. Delete it, and post it again")
+            }
             if call.parameters["language"] == nil { details.language = old.language }
             if call.parameters["content_type"] == nil { details.isMarkdown = old.isMarkdown }
             let policy = try Self.quotePolicy(call.parameters)
@@ -151,6 +154,7 @@ extension MastodonAPI {
         draft.quotePolicy = try Self.quotePolicy(parameters) ?? preferences.quotePolicy
         draft.quoted = try await quoted(call, by: user)
         draft.details = try await details(call, user)
+        draft.details.isMembersOnly = Self.isLocalOnly(parameters) ?? microblog.posts.isUsuallyForMembers(draft)
         // If there is a warning but no message, the warning is the message.
         if draft.message.allSatisfy(\.isWhitespace), draft.details.images.isEmpty, draft.quoted == nil {
             (draft.message, draft.details.warning) = (draft.details.warning, "")
@@ -191,6 +195,12 @@ extension MastodonAPI {
         return details
     }
 
+    /// Reads GoToSocial's `local_only`, or its older opposite `federated`. Nil if the app does not say.
+    private static func isLocalOnly(_ parameters: Parameters) -> Bool? {
+        func flag(_ name: String) -> Bool? { parameters[name].flatMap { $0.isEmpty ? nil : Parameters.isTrue($0) } }
+        return flag("local_only") ?? flag("federated").map { !$0 }
+    }
+
     private static func isMarkdown(_ parameters: Parameters) throws(APIError) -> Bool {
         let type = parameters["content_type"] ?? ""
         guard ["", "text/plain", "text/markdown"].contains(type) else {
@@ -229,7 +239,8 @@ extension MastodonAPI {
             call.parameters.all(name).filter { !["", "public"].contains($0) }.flatMap { [name, $0] }
         }
         // Hash the length before each value, so that two different requests never give the same text.
-        let text = (sent + more).map { "\($0.utf8.count):\($0)" }.joined()
+        let readers = isLocalOnly(call.parameters) == true ? ["local_only"] : []
+        let text = (sent + more + readers).map { "\($0.utf8.count):\($0)" }.joined()
         return IdempotencyKey(key: "api-\(key)", digest: SHA256.hash(text))
     }
 }

@@ -51,6 +51,7 @@ extension MastodonAPI {
                         // Heartbeats show clients and proxies that the stream is open.
                         try await Task.sleep(for: heartbeat)
                         if let user = call.user, await !microblog.sessions.isSignedIn(user) { return }
+                        if call.user == nil, microblog.access.isClosed { return }
                         outlet.send(thump)
                     }
                 }
@@ -77,6 +78,7 @@ extension MastodonAPI {
                             // Pings are the heartbeats here.
                             try await Task.sleep(for: heartbeat)
                             if let user = call.user, await !microblog.sessions.isSignedIn(user) { return }
+                            if call.user == nil, microblog.access.isClosed { return }
                             try await socket.ping()
                         }
                     }

@@ -95,12 +95,12 @@ package final class MastodonStreams: Sendable {
                 return
             }
             // Visitors see no remote posts in timelines.
-            let wasPublic = readers == nil && microblog.federation.person(author) == nil
+            let wasPublic = readers == .everybody && microblog.federation.person(author) == nil
             // Do not report the deletion to people who could not see the post. The id would tell them when it was written.
             tell(StreamEvent("delete", word: id.description), listeners) { audience in
                 guard audience.stream.hasPosts else { return false }
                 guard let reader = audience.reader else { return wasPublic }
-                return readers?.contains(reader) ?? true && !microblog.notifications.isBlocked(author, reader)
+                return readers.contains(reader) && !microblog.notifications.isBlocked(author, reader)
             }
         case .fact(.withdrawnQuote(_, let quote, _), _):
             // Apps must no longer show the quoted post, or show it again.

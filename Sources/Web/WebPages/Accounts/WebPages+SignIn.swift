@@ -105,7 +105,8 @@ extension WebPages {
         let contact = microblog.site.current.contact
         guard contact.isEmpty else { return contact }
         let admins = microblog.accounts.admins.prefix(3).map { "@\($0.name)" }
-        return admins.isEmpty ? say("the people who run this place") : admins.joined(separator: ", ")
+        return admins.isEmpty || microblog.access.isClosed
+            ? say("the people who run this place") : admins.joined(separator: ", ")
     }
 
     /// A paragraph about how to reach the helpers, if only their user names are known.

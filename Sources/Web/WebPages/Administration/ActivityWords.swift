@@ -61,6 +61,9 @@ enum ActivityWords {
         switch record.what {
         case "invite": return say("\(who) created an invitation")
         case "take invitation back": return say("\(who) revoked an invitation")
+        case "access":
+            let choice = SiteAccess(rawValue: about)?.label(say) ?? about
+            return say("\(who) changed what visitors see: \(choice)")
         case "sign-up rule": return say("\(who) changed who can sign up")
         case "describe the site": return say("\(who) edited “About this place”")
         case "topic": return aboutTopic(record.detail, who, about, say)

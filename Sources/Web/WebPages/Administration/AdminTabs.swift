@@ -7,6 +7,7 @@ enum AdminPage: String, CaseIterable {
     case reports = "/moderation"
     case people = "/admin/people"
     case invitations = "/admin/invitations"
+    case access = "/admin/access"
     case topics = "/admin/topics"
     case log = "/admin/log"
     case site = "/admin/site"
@@ -23,6 +24,7 @@ enum AdminPage: String, CaseIterable {
         case .reports: say("Reports")
         case .people: say("People")
         case .invitations: say("Invitations")
+        case .access: say("Visitors")
         case .topics: say("Topics")
         case .log: say("Activity log")
         case .site: say("About this place")

@@ -120,6 +120,7 @@ extension WebPages {
         let explore = tab(.explore, "/explore", "search", say("Explore"))
         let compose = tab(.compose, "/compose", "new", say("New post"))
         guard let user = viewer.user else {
+            if viewer.access == .closed { return ([tab(.everyone, "/about", "everyone", say("About"))], []) }
             return (viewer.hasAccounts ? [everyone, explore] : [everyone, compose, explore], [])
         }
         var notifications = tab(.notifications, "/notifications", "notifications", say("Notifications"))

@@ -22,6 +22,7 @@ struct Viewer: Sendable {
     var attachmentTypes = ""
     /// The default visibility of the viewer's posts.
     var visibility = Visibility.public
+    var access = SiteAccess.open
     /// The language of the viewer's posts, if they have said it.
     var writtenLanguage: String?
     /// The default quote policy of the viewer's posts.
@@ -58,7 +59,7 @@ extension WebPages {
             // If the session ended while the user wrote, the form is shown again, with its picture fields.
             return Viewer(
                 hasAccounts: hasAccounts, pictureTypes: pictureTypes, pictureFormats: pictureFormats,
-                attachmentTypes: microblog.pictures.attachmentTypes,
+                attachmentTypes: microblog.pictures.attachmentTypes, access: microblog.access.current,
                 isFederated: isFederated, say: say)
         }
         context.refusal.isAbout(user.name.text)
@@ -67,7 +68,8 @@ extension WebPages {
             user: user, hasAccounts: hasAccounts, formToken: try await sessions.formToken(user),
             pictureTypes: pictureTypes, pictureFormats: pictureFormats,
             attachmentTypes: microblog.pictures.attachmentTypes,
-            visibility: preferences.visibility, writtenLanguage: preferences.language ?? Self.browserLanguage(context),
+            visibility: preferences.visibility, access: microblog.access.current,
+            writtenLanguage: preferences.language ?? Self.browserLanguage(context),
             quotePolicy: preferences.quotePolicy, postLength: microblog.site.current.postLength,
             isUpgrading: !microblog.database.knowsRichPosts,
             isFederated: isFederated,

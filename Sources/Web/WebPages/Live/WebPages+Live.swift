@@ -97,6 +97,7 @@ extension WebPages {
                     // No change reports a session that ended on another device, or a filter that has expired, so check
                     // them here.
                     if let user, await !microblog.sessions.isSignedIn(user) { return }
+                    if user == nil, microblog.access.isClosed { return }
                     signal(.change)
                 }
             }

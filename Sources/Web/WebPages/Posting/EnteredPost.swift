@@ -21,6 +21,7 @@ struct EnteredPost: Sendable {
     var answers: TupleID?
     var warning: String
     var visibility: Visibility
+    var isMembersOnly: Bool
     /// Nil if the form does not say it, as in earlier versions.
     var language: String?
     /// The id of the post that it quotes, if any.
@@ -51,7 +52,8 @@ struct EnteredPost: Sendable {
         parts = (2...Self.threadLength).map { PostRules.plain(message: value("part\($0)")) }
             .filter { !$0.allSatisfy(\.isWhitespace) }
         answers = UInt64(value("answers")).map(TupleID.init)
-        visibility = Visibility(rawValue: value("visibility")) ?? viewer.visibility
+        let audience = PostAudience(value: value("visibility")) ?? PostAudience(of: viewer)
+        (visibility, isMembersOnly) = (audience.visibility, audience.isMembersOnly)
         language = value("language").isEmpty ? nil : value("language")
         quotes = UInt64(value("quote")).map(TupleID.init)
         quotePolicy = QuotePolicy(rawValue: value("quotable")) ?? viewer.quotePolicy
@@ -64,6 +66,8 @@ struct EnteredPost: Sendable {
     private static func trimmed(_ text: String) -> String {
         String(text.drop(while: \.isWhitespace).reversed().drop(while: \.isWhitespace).reversed())
     }
+
+    var audience: PostAudience { PostAudience(visibility, isMembersOnly: isMembersOnly) }
 
     /// The topic that the user typed, or else the one that the message names.
     var usedTopic: String { topic.isEmpty ? Post.usualTopic(of: message) : topic }
@@ -109,6 +113,7 @@ struct EnteredPost: Sendable {
         // Most posts have none of the following. Servers of all versions compute the same digest for them.
         if let quoted { fields.append("quote \(quoted.original.id)") }
         fields += poll.fields
+        if isMembersOnly { fields.append("members") }
         if let to { fields.append(to) }
         if schedule.isSet { fields.append("at \(schedule.text)") }
         if isProcessing { fields.append("processing") }

@@ -133,7 +133,7 @@ struct PostFormView: Sendable {
         user = viewer.user?.name.text ?? ""
         key = Self.newKey()
         self.back = back
-        audiences = Visibility.choices(chosen: viewer.visibility, viewer.say)
+        audiences = PostAudience(of: viewer).choices(viewer)
         languages = PostLanguage.options(chosen: viewer.writtenLanguage ?? viewer.say.code)
         quotePolicies = QuotePolicy.choices(chosen: viewer.quotePolicy, viewer.say)
     }
@@ -150,9 +150,8 @@ extension QuotePolicy {
 }
 
 extension Visibility {
-    /// - Parameter isPrivate: whether the post replies to a direct post. Then it cannot be for more people by accident.
-    static func choices(chosen: Visibility, isPrivate: Bool = false, _ say: Language) -> [Choice] {
-        allCases.filter { !isPrivate || $0 == .direct }.map {
+    static func choices(chosen: Visibility, _ say: Language) -> [Choice] {
+        allCases.map {
             .init(value: $0.rawValue, label: $0.label(say), isChosen: $0 == chosen)
         }
     }

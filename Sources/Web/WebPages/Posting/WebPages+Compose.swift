@@ -30,8 +30,8 @@ extension WebPages {
             (form.topic, form.warning) = (query["topic"] ?? "", query["warning"] ?? "")
             form.hasWarning = !form.warning.isEmpty
             form.poll = PollFormView(PollDraft(Parameters(context.query)), viewer.say)
-            var (heading, visibility) = (viewer.say("New post"), query["visibility"].flatMap(Visibility.init))
-            var isPrivate = false
+            var (heading, audience) = (viewer.say("New post"), query["visibility"].flatMap(PostAudience.init(value:)))
+            var (isPrivate, staysHere) = (false, false)
             if let id = query["answers"].flatMap(UInt64.init).map(TupleID.init) {
                 // If the parent post is gone or hidden from the user, the new post is not a reply. Other errors are
                 // thrown, such as `notReady`.
@@ -40,18 +40,19 @@ extension WebPages {
                     let answered = status.original
                     form.answers = id.description
                     heading = viewer.say("Reply to \(answered.account.displayName ?? answered.account.handle.text)")
-                    visibility = visibility ?? Visibility.ofAnswer(to: answered.post, by: viewer)
-                    isPrivate = answered.post.visibility == .direct
+                    audience = audience ?? PostAudience(answering: answered.post, by: viewer)
+                    (isPrivate, staysHere) = (answered.post.visibility == .direct, answered.post.details.isMembersOnly)
                     continueConversation(of: status, in: &form, viewer)
                 } catch let problem as BlogError where problem.kind == .notFound {}
             }
             let quotes = query["quote"].flatMap(UInt64.init).map(TupleID.init)
             if let user = viewer.user, let quoted = try await quoted(quotes, by: user) {
                 (form.quoted, heading) = (quotedView(quoted, viewer), viewer.say("Quote this post"))
-                if quoted.original.post.visibility == .private { visibility = visibility ?? .private }
+                if quoted.original.post.visibility == .private { audience = audience ?? PostAudience(.private) }
+                staysHere = staysHere || quoted.original.post.details.isMembersOnly
             }
-            form.audiences = Visibility.choices(
-                chosen: visibility ?? viewer.visibility, isPrivate: isPrivate, viewer.say)
+            form.audiences = (audience ?? PostAudience(of: viewer)).choices(
+                isPrivate: isPrivate, staysHere: staysHere, viewer)
             // With this key, the form makes only one post, even if both servers receive it.
             if let key = query["key"], Self.isKey(key) { form.key = key }
             let frame = await frame(heading, at: "/compose", viewer, place: .compose)

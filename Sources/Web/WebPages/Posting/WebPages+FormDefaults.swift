@@ -16,8 +16,8 @@ extension WebPages {
         var form = PostFormView(back: back, viewer: viewer)
         // Do not repeat the topic of a closed post. It may be a word of that post, and other people may read the reply.
         (form.answers, form.topic) = (id.description, mayPost && !post.visibility.isClosed ? post.topic : "")
-        form.audiences = Visibility.choices(
-            chosen: .ofAnswer(to: post, by: viewer), isPrivate: post.visibility == .direct, viewer.say)
+        form.audiences = PostAudience(answering: post, by: viewer).choices(
+            isPrivate: post.visibility == .direct, staysHere: post.details.isMembersOnly, viewer)
         form.question = viewer.say("Reply to \(author.displayName ?? String(author.handle.text.prefix(64)))")
         continueConversation(of: status, in: &form, viewer)
         if post.visibility == .direct {

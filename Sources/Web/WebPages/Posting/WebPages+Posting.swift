@@ -174,7 +174,7 @@ extension WebPages {
         var draft = Draft(
             message: origin.withLocalNames(entered.text), topic: entered.topic.isEmpty ? nil : entered.topic,
             answers: entered.answers)
-        draft.visibility = entered.visibility
+        (draft.visibility, draft.details.isMembersOnly) = (entered.visibility, entered.audience.isMembersOnly)
         draft.quoted = entered.quoted.map(origin.address)
         draft.quotePolicy = entered.quotePolicy
         (draft.details.replyPolicy, draft.details.isMarkdown) = (entered.replyPolicy, entered.isMarkdown)

@@ -95,9 +95,8 @@ extension WebPages {
         form.message = entered.message
         form.answers = entered.answers?.description
         form.warning = entered.warning
-        form.audiences = Visibility.choices(
-            chosen: entered.visibility, isPrivate: entered.answers.map(microblog.timelines.isDirect) ?? false,
-            viewer.say)
+        form.audiences = entered.audience.choices(
+            isPrivate: entered.answers.map(microblog.timelines.isDirect) ?? false, viewer)
         if let to = entered.to {
             form.recipients = .init(names: to, isFixed: entered.answers != nil)
             form.question = viewer.say("Write a message")

@@ -212,8 +212,9 @@ struct PostView: Sendable {
         relative = say.time(time, now: now)
         edited = post.edited.map { Timestamp.readable(milliseconds: clock.time(of: $0)) }
         language = post.details.language
-        audience = post.visibility == .public ? nil : post.visibility.label(say)
-        audienceIcon = post.visibility.isClosed ? "lock" : "everyone"
+        let readers = PostAudience(post.visibility, isMembersOnly: post.details.isMembersOnly)
+        audience = readers == PostAudience(.public) ? nil : readers.label(say)
+        audienceIcon = post.visibility.isClosed || readers.isMembersOnly ? "lock" : "everyone"
         warning = post.details.warning.isEmpty ? nil : post.details.warning
         filtered = filters.flatMap { status.filterTitle(in: $0) }.map { say("Filtered: \($0)") }
         pictures = post.pictures.map(Picture.init)

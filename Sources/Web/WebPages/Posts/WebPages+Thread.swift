@@ -97,7 +97,7 @@ extension WebPages {
             url: origin + PagePath.post(id, by: account.name), title: account.displayName ?? account.handle.text,
             description: post.excerpt(say))
         preview.kind = "article"
-        if !post.visibility.isClosed {
+        if !post.visibility.isClosed, !post.details.isMembersOnly {
             preview.embedding = "\(origin)/api/oembed?format=json&url=\(PercentCoding.encode(preview.url))"
         }
         if post.details.warning.isEmpty, !post.details.isSensitive, let picture = post.pictures.first,

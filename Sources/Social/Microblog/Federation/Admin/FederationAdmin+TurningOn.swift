@@ -76,7 +76,7 @@ extension FederationAdmin {
     }
 
     /// The setting gets a new tuple, because the tuple's id tells since when it holds.
-    private static func steps(to new: FederationSetting, by name: AccountName) -> [Transaction.Step] {
+    static func steps(to new: FederationSetting, by name: AccountName) -> [Transaction.Step] {
         [
             .takeIfAny(space: BlogSpaces.settings, .init(FederationSetting.template)),
             .write(new.fields, to: BlogSpaces.settings),
@@ -91,6 +91,7 @@ extension FederationAdmin {
         let former = try await database.federationSetting(.linearizable)?.setting
         let (known, problems) = try await problems(former, at: address, among: servers)
         if let problem = problems.first { throw BlogError(.invalid, Self.sentence(for: problem)) }
+        let whileOpen = try await AccessService(database: database).stepWhileNotClosed()
         let domain = try accountDomain.map { try Self.checked(accountDomain: $0, former) }
         for (space, policy) in FederationPolicies.all where try await admin.policy(of: space).policy != policy {
             _ = try await admin.setPolicy(policy, of: space)
@@ -104,7 +105,7 @@ extension FederationAdmin {
         (setting.state, setting.address, setting.cluster) = (.on, known, nil)
         setting.isOnlyForAllowed = isOnlyForAllowed ?? setting.isOnlyForAllowed
         if former == nil, domain != setting.site?.host { setting.accountDomain = domain }
-        return Self.steps(to: setting, by: name) + Self.padding
+        return [whileOpen] + Self.steps(to: setting, by: name) + Self.padding
     }
 
     private static func checked(accountDomain text: String, _ former: FederationSetting?) throws(BlogError) -> String {

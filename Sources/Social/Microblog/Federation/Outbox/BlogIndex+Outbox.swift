@@ -23,7 +23,9 @@ extension BlogIndex.State {
     func isSent(_ post: UInt64) -> Bool {
         guard federation.posts[post] == nil, let author = author(ofPost: post), isLocal(author) else { return false }
         guard let limited = limited[post] else { return isForAll(post) }
-        guard !limited.isBackfilled, !isPrivate(topic: limited.topic) else { return false }
+        guard !limited.isBackfilled, !limited.details.isMembersOnly, !isPrivate(topic: limited.topic) else {
+            return false
+        }
         switch limited.visibility {
         case .public, .unlisted: return true
         case .private, .direct: return reachesRemoteFollowers(post) || limited.audience.contains(where: \.isRemote)
@@ -52,6 +54,7 @@ extension BlogIndex.State {
             return false
         }
         let limited = limited[post]
+        if limited?.details.isMembersOnly == true { return false }
         switch limited?.visibility ?? .public {
         case .public, .unlisted: break
         case .private where sharedPosts.contains(post): break
@@ -152,7 +155,7 @@ extension BlogIndex.State {
 
     /// Whether other instances learn of a new post.
     func mayLeave(_ post: Post?) -> Bool {
-        guard let post, !post.isBackfilled, isLocal(post.user) else { return false }
+        guard let post, !post.isBackfilled, !post.isMembersOnly, isLocal(post.user) else { return false }
         switch post.visibility {
         case .public, .unlisted: break
         case .private where post.limited?.isShared == true && requests.approves(post.user): break

@@ -1,0 +1,37 @@
+import ArgumentParser
+import Microblog
+import TupleJSON
+
+struct AccessCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "access", abstract: "Show or change how much of the site visitors see.",
+        discussion: """
+              starling admin access
+              starling admin access open        authors can limit a post to members
+              starling admin access members     new posts are for members by default
+              starling admin access closed      visitors see name, rules and sign-in
+
+            A closed site cannot federate. Members-only posts stay that way if you open the site later.
+            """)
+
+    @Argument(help: "The new choice.")
+    var choice: SiteAccess?
+    @OptionGroup var connection: ConnectionOptions
+    @Flag(help: "Print JSON.")
+    var json = false
+
+    func run() async throws {
+        let access = try await OperatorStore.use(connection) { microblog in
+            guard let choice else { return try await microblog.access.read() }
+            guard try await !microblog.accounts.confirmNoAccounts() else {
+                throw CLIError(.failed, "there are no accounts yet: starling admin user create NAME --role admin")
+            }
+            if choice != .open { try await microblog.database.confirmUpgraded() }
+            try await microblog.access.set(choice, by: .operator(operatorName))
+            return choice
+        }
+        json ? Terminal.json(["access": .string(access.rawValue)]) : Terminal.line("access: \(access.rawValue)")
+    }
+}
+
+extension SiteAccess: ExpressibleByArgument {}

@@ -1,0 +1,86 @@
+import TupleSpace
+
+/// The site's access, and the members-only posts that timelines show.
+///
+/// These posts have their own lists, so that visitors learn neither their ids nor the names of their topics.
+struct MembersTable: Sendable {
+    private(set) var posts = IDList()
+    /// A post's own topic is its first word here.
+    private(set) var topics = TopicTable()
+    private(set) var access = SiteAccess.open
+    /// The id of the tuple with `access`.
+    private var accessID: UInt64 = 0
+
+    mutating func insert(_ post: UInt64, under words: [String]) {
+        posts.insert(post)
+        for word in words { topics.insert(post, underWord: word) }
+    }
+
+    mutating func remove(_ post: UInt64) {
+        posts.remove(post)
+        topics.remove(wordsOf: post)
+    }
+
+    mutating func set(_ new: SiteAccess, _ id: UInt64, isPresent: Bool) {
+        if isPresent { (access, accessID) = (new, id) } else if accessID == id { access = .open }
+    }
+}
+
+/// Joins public and members-only posts for signed-in readers.
+extension BlogIndex.State {
+    /// The lists of the local timeline.
+    func localLists(for reader: AccountName?) -> [IDList] {
+        reader == nil || members.posts.isEmpty ? [everything] : [everything, members.posts]
+    }
+
+    /// The lists of the local posts in a topic.
+    func localLists(under key: String, for reader: AccountName?) -> [IDList] {
+        [topics[key]?.posts, reader == nil ? nil : membersPosts(under: key)].compactMap { $0 }
+    }
+
+    func membersPosts(under key: String) -> IDList? { members.posts.isEmpty ? nil : members.topics[key]?.posts }
+
+    /// Whether a local post has this topic or hashtag.
+    func hasTopic(_ id: UInt64, _ name: String) -> Bool {
+        topics.contains(id, under: name) || membersPosts(under: name)?.contains(id) ?? false
+    }
+
+    /// The newest posts of the local timeline, newest first. The reader may not be allowed to read all of them.
+    func newestLocal(_ limit: Int, for reader: AccountName?) -> ArraySlice<UInt64> {
+        let lists = localLists(for: reader)
+        var ids: [UInt64] = []
+        ids.reserveCapacity(limit * lists.count)
+        for list in lists {
+            let end = ids.count + limit
+            list.forEach(newestFirst: true) { id in
+                ids.append(id)
+                return ids.count < end
+            }
+        }
+        if lists.count > 1 { ids.sort(by: >) }
+        return ids.prefix(limit)
+    }
+
+    func topic(named name: String, for reader: AccountName?) -> TopicTable.Topic? {
+        topics[name] ?? (reader == nil ? nil : members.topics[name])
+    }
+
+    /// The topics whose keys begin with a text.
+    func topicsBeginning(with start: String, for reader: AccountName?) -> [TopicTable.Topic] {
+        let others = reader == nil ? [] : members.topics.topics
+        return topics.topics.filter { $0.key.hasPrefix(start) }
+            + others.filter { $0.key.hasPrefix(start) && topics.number(ofKey: $0.key) == nil }
+    }
+
+    /// The numbers of a listed post's topics for `topic(numbered:)`, its own topic first. Topics without public posts have negative numbers.
+    func topicNumbers(of id: UInt64, at place: PostTable.Place) -> [Int32] {
+        guard place.topic == PostTable.noTopic else { return topics.numbers(of: id, postedTo: place.topic) }
+        return members.topics.numbers(of: id, postedTo: place.topic).dropFirst().map {
+            topics.number(ofKey: members.topics.key(of: $0)) ?? ~$0
+        }
+    }
+
+    func topic(numbered number: Int32) -> TopicTable.Topic {
+        number < 0 ? members.topics.topics[Int(~number)] : topics.topics[Int(number)]
+    }
+}

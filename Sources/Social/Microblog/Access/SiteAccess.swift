@@ -1,0 +1,40 @@
+import TupleSpace
+
+/// How much of the site visitors see: `("access", choice)` in the settings. A site without this tuple is open.
+///
+/// The space of accounts has a copy, because clients that write posts as tuples cannot read the settings.
+package enum SiteAccess: String, Sendable, CaseIterable {
+    /// Authors choose which posts are for members only.
+    case open
+    /// Posts are for members only, unless their authors choose otherwise.
+    case members
+    /// Visitors see only the site's name, rules and sign-in.
+    case closed
+
+    private static let kind = "access"
+    static let template = Template([.literal(.string(kind)), .type(.string)])
+
+    init?(_ fields: [Value]) {
+        guard fields.count == 2, fields[0].text == Self.kind, let choice = fields[1].text else { return nil }
+        // A choice of a later release must not open the site.
+        self = Self(rawValue: choice) ?? .closed
+    }
+
+    var fields: [Value] { [.string(Self.kind), .string(rawValue)] }
+
+    /// The steps that replace the former choice.
+    var steps: [Transaction.Step] {
+        [BlogSpaces.settings, BlogSpaces.accounts].flatMap { space -> [Transaction.Step] in
+            let removal = Transaction.Step.takeIfAny(space: space, .init(Self.template))
+            return self == .open ? [removal] : [removal, .write(fields, to: space)]
+        }
+    }
+
+    /// Reads the choice without an index.
+    package static func read(
+        from store: any TupleStore, in space: String = BlogSpaces.accounts, _ consistency: Consistency
+    ) async throws(Failure) -> SiteAccess {
+        let found = try await store.read(template, from: space, timeout: .none, consistency: consistency)
+        return found.tuple.flatMap { SiteAccess($0.tuple.fields) } ?? .open
+    }
+}

@@ -1,0 +1,34 @@
+import HTTPTypes
+
+/// The routes that visitors can use on a closed site. All others need a member, so a new route is closed until it is listed here.
+///
+/// A listed route must show visitors neither members nor posts.
+package enum VisitorRoutes {
+    /// The first components of patterns that are open with everything below them.
+    private static let trees: Set<Substring> = [
+        "about", "privacy-policy", "terms", "language",
+        "login", "logout", "signup", "setup", "new-password", "forgot-password", "oauth",
+        "assets", "site", "favicon.ico", "manifest.webmanifest", "robots.txt", "worker.js", "offline", "arrived",
+        "livez", "readyz", "health", "metrics", "nodeinfo", "openapi.json",
+        // Apps load pictures without a token. These are drawn from the address alone, or need a signature.
+        "avatars", "headers", "posters", "proxy", "media",
+    ]
+
+    private static let routes: Set<String> = [
+        "GET /.well-known/acme-challenge/:token", "GET /.well-known/change-password", "GET /.well-known/nodeinfo",
+        "GET /.well-known/oauth-authorization-server", "GET /account/deleted", "GET /v1/cluster",
+        "GET /api/v1/instance", "GET /api/v2/instance", "GET /api/v1/instance/rules",
+        "GET /api/v1/instance/extended_description", "GET /api/v1/instance/privacy_policy",
+        "GET /api/v1/instance/terms_of_service", "GET /api/v1/instance/languages", "GET /api/v1/streaming/health",
+        "POST /api/v1/apps", "GET /api/v1/apps/verify_credentials", "POST /api/v1/accounts", "POST /api/starling/keys",
+        // Operators send a ticket instead of a member's token.
+        "GET /api/starling/data", "POST /api/starling/data",
+        // The form comes back with its text if the author's session has ended.
+        "POST /posts",
+    ]
+
+    package static func contains(_ method: HTTPRequest.Method, _ pattern: String) -> Bool {
+        trees.contains(pattern.dropFirst().prefix { $0 != "/" })
+            || routes.contains("\(method == .head ? "GET" : method.rawValue) \(pattern)")
+    }
+}

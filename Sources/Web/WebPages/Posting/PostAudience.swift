@@ -1,0 +1,53 @@
+import Localization
+import Microblog
+
+/// An answer to the post form's question who can read the post.
+struct PostAudience: Equatable, Sendable {
+    var visibility: Visibility
+    var isMembersOnly: Bool
+
+    private static let prefix = "members-"
+
+    init(_ visibility: Visibility, isMembersOnly: Bool = false) {
+        // Posts for followers or mentioned people have no second option. They inherit the limit from their parent.
+        (self.visibility, self.isMembersOnly) = (visibility, isMembersOnly && !visibility.isClosed)
+    }
+
+    /// Reads the value of the form's field `visibility`.
+    init?(value: String) {
+        guard let visibility = Visibility(rawValue: String(value.trimmingPrefix(Self.prefix))) else { return nil }
+        self.init(visibility, isMembersOnly: value.hasPrefix(Self.prefix))
+    }
+
+    /// The default for a new post.
+    init(of viewer: Viewer) { self.init(viewer.visibility, isMembersOnly: viewer.access != .open) }
+
+    /// The default for a reply.
+    init(answering post: PostContent, by viewer: Viewer) {
+        let isUsual = viewer.access != .open && !(post.remote != nil && viewer.isFederated)
+        self.init(.ofAnswer(to: post, by: viewer), isMembersOnly: post.details.isMembersOnly || isUsual)
+    }
+
+    var value: String { (isMembersOnly ? Self.prefix : "") + visibility.rawValue }
+
+    func label(_ say: Language) -> String {
+        guard isMembersOnly else { return visibility.label(say) }
+        return visibility == .public ? say("Members only") : say("Members only, but not in timelines")
+    }
+
+    /// The form's options, with this one chosen.
+    /// - Parameters:
+    ///   - isPrivate: whether the post replies to a direct post. Then it cannot be for more people by accident.
+    ///   - staysHere: whether it replies to or quotes a members-only post.
+    func choices(isPrivate: Bool = false, staysHere: Bool = false, _ viewer: Viewer) -> [Choice] {
+        let staysHere = staysHere || viewer.access == .closed
+        let chosen = PostAudience(visibility, isMembersOnly: isMembersOnly || staysHere)
+        var all: [PostAudience] = staysHere ? [] : [.init(.public), .init(.unlisted)]
+        if chosen.isMembersOnly || viewer.hasAccounts && !viewer.isUpgrading {
+            all.append(.init(.public, isMembersOnly: true))
+        }
+        if chosen.isMembersOnly { all.append(.init(.unlisted, isMembersOnly: true)) }
+        all = isPrivate ? [.init(.direct)] : all + [.init(.private), .init(.direct)]
+        return all.map { Choice(value: $0.value, label: $0.label(viewer.say), isChosen: $0 == chosen) }
+    }
+}
