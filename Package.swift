@@ -180,7 +180,7 @@ let web = folder(
             "MicroblogHTTP",
             [
                 "InputFiles", "Localization", "WebBasics", "Sodium", "Zlib", "ClusterStatus", "TupleSpace", "TupleJSON",
-                "RichText", "Pictures",
+                "Blobs", "RichText", "Pictures",
                 "Microblog", "HTTPServer", hummingbird, httpTypes, nioCore,
             ]),
         module(
@@ -413,7 +413,7 @@ let webTests = folder(
             [
                 "TestGateway", "TestReceiver", "WebPages", "HTTPServer", "MicroblogHTTP", "Gateways", "Microblog",
                 "Federation", "Blobs", "ClusterStatus", "TupleSpace", "TupleJSON", "Localization", httpTypes,
-                "WebBasics",
+                "WebBasics", "Sodium",
             ]),
         tests(
             "MastodonAPITests",

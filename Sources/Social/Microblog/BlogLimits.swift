@@ -20,6 +20,23 @@ package enum BlogLimits {
     /// The longest delay after which an overdue post is still published.
     static let latestPostMilliseconds: UInt64 = 86_400_000
 
+    /// The ages at which people can have their posts deleted.
+    package static let autoDeletionDays = 7...3_650
+    /// The maximum for the whole site.
+    package static let autoDeletionsPerMinute = 50
+    /// The time in which somebody can take a new rule back before it deletes anything.
+    package static let autoDeletionDelayMinutes = 10
+
+    // MARK: - Announcements
+
+    /// The maximum for the whole site.
+    package static let announcements = 10
+    package static let announcementLength = 2_000
+    /// The longest time after which an announcement can end.
+    package static let announcementDays = 180
+    /// The different emoji below one announcement.
+    package static let announcementReactions = 8
+
     // MARK: - People and topics
 
     package static let follows = 7_500

@@ -126,6 +126,9 @@ package final class Microblog: Sendable {
         async let conversions: Void? = converter?.run()
         async let polls: Void = posts.endPolls()
         async let scheduledPosts: Void = posts.postScheduled()
+        async let oldPosts: Void = AutoDeletionWorker(
+            database: database, posts: posts, restored: restoring.restored?.time
+        ).run()
         async let restore: Void = restoring.finishRestore()
         async let latest: Void = restoring.keepLatestState()
         async let nightly: Void = backups.run()
@@ -138,6 +141,7 @@ package final class Microblog: Sendable {
         await follows
         await polls
         await scheduledPosts
+        await oldPosts
         await restore
         await latest
         await nightly

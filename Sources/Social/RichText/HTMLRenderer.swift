@@ -14,6 +14,8 @@ package struct HTMLRenderer {
     package var hidesQuoteLink = false
     /// The emoji that become pictures. Apps do that themselves.
     package var emoji: [CustomEmoji] = []
+    /// The level of headings, from 1 to 6; nil for posts, whose headings must not become part of the page's outline.
+    package var headingLevel: Int?
     private let reference: (FormattedText.Span, String) -> String?
 
     /// - Parameter reference: makes the HTML of a mention or hashtag from its span and words; nil leaves them as text.
@@ -165,8 +167,7 @@ package struct HTMLRenderer {
         case .rubyText: return within("rt")
         case .quotation: return within("blockquote")
         case .preformatted: return "<pre><code>\(html)</code></pre>"
-        // A heading would become part of the page's outline.
-        case .heading: return "<p>\(within("strong"))</p>"
+        case .heading: return headingLevel.map { within("h\($0)") } ?? "<p>\(within("strong"))</p>"
         // An item outside a list would end the item of the page that has the post.
         case .item: return outer.parent == .list ? "<li>\(html)</li>" : "<ul><li>\(html)</li></ul>"
         case .list:

@@ -67,6 +67,24 @@ static const unsigned char data_mustache[] = {
 static const unsigned char devices_mustache[] = {
 #embed "Templates/devices.mustache"
 };
+static const unsigned char adminannouncements_mustache[] = {
+#embed "Templates/adminannouncements.mustache"
+};
+static const unsigned char announcement_mustache[] = {
+#embed "Templates/announcement.mustache"
+};
+static const unsigned char announcements_mustache[] = {
+#embed "Templates/announcements.mustache"
+};
+static const unsigned char appearance_mustache[] = {
+#embed "Templates/appearance.mustache"
+};
+static const unsigned char guide_mustache[] = {
+#embed "Templates/guide.mustache"
+};
+static const unsigned char oldposts_mustache[] = {
+#embed "Templates/oldposts.mustache"
+};
 static const unsigned char emoji_mustache[] = {
 #embed "Templates/emoji.mustache"
 };
@@ -232,6 +250,12 @@ const struct web_resource web_templates[] = {
     {"conversation.mustache", conversation_mustache, sizeof conversation_mustache},
     {"data.mustache", data_mustache, sizeof data_mustache},
     {"devices.mustache", devices_mustache, sizeof devices_mustache},
+    {"adminannouncements.mustache", adminannouncements_mustache, sizeof adminannouncements_mustache},
+    {"announcement.mustache", announcement_mustache, sizeof announcement_mustache},
+    {"announcements.mustache", announcements_mustache, sizeof announcements_mustache},
+    {"appearance.mustache", appearance_mustache, sizeof appearance_mustache},
+    {"guide.mustache", guide_mustache, sizeof guide_mustache},
+    {"oldposts.mustache", oldposts_mustache, sizeof oldposts_mustache},
     {"emoji.mustache", emoji_mustache, sizeof emoji_mustache},
     {"error.mustache", error_mustache, sizeof error_mustache},
     {"embed.mustache", embed_mustache, sizeof embed_mustache},

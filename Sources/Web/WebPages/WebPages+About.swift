@@ -1,3 +1,4 @@
+import RichText
 import ClusterStatus
 import HTTPServer
 import MicroblogHTTP
@@ -45,11 +46,16 @@ extension WebPages {
         var frame = await frame(say("About"), at: "/about", viewer)
         frame.preview = LinkPreview(url: "\(context.origin.baseURL)/about", title: site.name, description: description)
         let admins = viewer.user == nil && viewer.access == .closed ? [] : microblog.accounts.admins
+        frame.preview?.show(microblog.site.look, context.origin.baseURL)
+        let isMarkdown = site.isAboutMarkdown && !site.about.isEmpty
+        frame.hasSettingsStyle = isMarkdown || microblog.site.privacy != nil
         let rule = viewer.hasAccounts ? try await microblog.accounts.signUpRule() : nil
         let view = AboutView(
             frame: frame, name: site.name, description: description,
-            about: site.about.isEmpty ? usual : paragraphs(site.about),
-            hasRules: !site.rules.isEmpty, rules: site.rules,
+            about: site.about.isEmpty ? usual : isMarkdown ? [] : paragraphs(site.about),
+            formattedAbout: isMarkdown ? renderer(of: site.about).html(ofMarkdown: site.about, headingLevel: 2) : nil,
+            ownPrivacy: microblog.site.privacy.map { renderer(of: $0.text).html(ofMarkdown: $0.text, headingLevel: 3) },
+            hasRules: !site.rules.isEmpty, rules: site.formattedRules.map { renderer(of: $0.text).line($0) },
             contact: site.contact.isEmpty ? nil : ContactView(site.contact), hasAdmins: !admins.isEmpty,
             admins: admins.prefix(20).map {
                 .init(
@@ -69,6 +75,8 @@ extension WebPages {
         }
     }
 
+    func renderer(of text: String) -> TextHTML { TextHTML(people: microblog.accounts.people(mentionedIn: text)) }
+
     /// The text's paragraphs as HTML, with links.
     private func paragraphs(_ text: String) -> [String] {
         text.split(separator: "\n", omittingEmptySubsequences: false).split(whereSeparator: \.isEmpty).map {
@@ -76,15 +84,25 @@ extension WebPages {
         }
     }
 
-    /// The manifest with the site's own name. Phones use it when somebody installs the page as an app.
+    /// The manifest with the site's own name, colours and icon. Phones use it when somebody installs the page as an app.
     private func manifest(_ context: RequestContext) throws -> Response {
         let site = microblog.site.current
-        var own = ["name": site.name, "short_name": site.name]
-        if !site.description.isEmpty { own["description"] = site.description }
+        let look = microblog.site.look
+        var own: [String: JSON] = ["name": .string(site.name), "short_name": .string(site.name)]
+        if !site.description.isEmpty { own["description"] = .string(site.description) }
+        if let colours = look.theme?.light {
+            own["theme_color"] = .string(colours.accent.text)
+            own["background_color"] = .string(colours.paper.text)
+        }
+        if let icon = look.pictures[.icon] {
+            own["icons"] = [
+                ["src": .string(icon.path), "type": .string(icon.record.type), "sizes": .string(icon.size)]
+            ]
+        }
         guard case .object(let members) = try JSONParser.parse(Asset.manifest.bytes) else {
             preconditionFailure("the manifest is a JSON object")
         }
-        let bytes = JSON.object(members.map { .init($0.name, own[$0.name].map(JSON.string) ?? $0.value) }).bytes
+        let bytes = JSON.object(members.map { .init($0.name, own[$0.name] ?? $0.value) }).bytes
         let tag = "\"\(Asset.digest(of: bytes))\""
         let headers: HTTPFields = [
             .contentType: Asset.manifest.mediaType, .eTag: tag, .cacheControl: "no-cache",
@@ -126,7 +144,10 @@ struct AboutView: FramedView {
     var description: String
     /// Paragraphs as HTML.
     var about: [String]
+    /// The HTML of the texts in Markdown.
+    var formattedAbout, ownPrivacy: String?
     var hasRules: Bool
+    /// HTML.
     var rules: [String]
     var contact: ContactView?
     var hasAdmins: Bool

@@ -77,6 +77,7 @@ package struct WebPages: Sendable {
         addNewcomers(to: &routes)
         addAccount(to: &routes)
         addOwnData(to: &routes)
+        addOldPosts(to: &routes)
         addMoving(to: &routes)
         addAuthorize(to: &routes)
         addModeration(to: &routes)
@@ -89,6 +90,9 @@ package struct WebPages: Sendable {
         addOverview(to: &routes)
         addSite(to: &routes)
         addEmoji(to: &routes)
+        addAppearance(to: &routes)
+        addAnnouncements(to: &routes)
+        addAdminAnnouncements(to: &routes)
         addRelays(to: &routes)
         addFederatedTimeline(to: &routes)
         addFederation(to: &routes)
@@ -104,7 +108,7 @@ package struct WebPages: Sendable {
         addLive(to: &routes)
         addOffline(to: &routes)
         addDemo(to: &routes)
-        routes.on(.get, "/favicon.ico") { try Asset.bird.response(to: $0) }
+        addSitePictures(to: &routes)
         return routes
     }
 
@@ -115,19 +119,22 @@ package struct WebPages: Sendable {
         var html = piece(view, template: template, in: language)
         html = view.frame.sent?.fill(html) ?? html
         html = view.frame.notice?.placed(in: html) ?? html
-        var response = Self.page(html, in: language, status: status)
+        var response = Self.page(html, in: language, status: status, colours: view.frame.colours)
         // Delete the notice's cookie, so that the notice appears only once.
         let cookies = [view.frame.notice?.end, view.frame.renewedCookie].compactMap { $0 }
         if !cookies.isEmpty { response.headers[values: .setCookie] = cookies }
         return response
     }
 
-    static func page(_ html: String, in language: Language, status: HTTPResponse.Status = .ok) -> Response {
+    static func page(
+        _ html: String, in language: Language, status: HTTPResponse.Status = .ok, colours: Frame.Colours? = nil
+    ) -> Response {
         Response(
             status: status,
             headers: [
                 .contentType: "text/html; charset=utf-8", .cacheControl: "no-cache", .contentLanguage: language.code,
-                .referrerPolicy: "same-origin", .contentSecurityPolicy: contentPolicy,
+                .referrerPolicy: "same-origin",
+                .contentSecurityPolicy: colours.map { policy(styles: " 'sha256-\($0.digest)'") } ?? contentPolicy,
             ],
             body: ResponseBody(byteBuffer: ByteBuffer(string: html)))
     }
@@ -141,6 +148,10 @@ package struct WebPages: Sendable {
         TextHTML(people: microblog.accounts.people(mentionedIn: text)).html(ofPlain: text)
     }
 
-    static let contentPolicy =
-        "default-src 'self'; style-src 'sha256-\(Asset.styleDigest)' 'sha256-\(Asset.composerStyleDigest)' 'sha256-\(PageStyle.settingsDigest)'; object-src 'none'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'"
+    static let contentPolicy = policy(styles: "")
+
+    /// - Parameter styles: the sources of further styles, each after a space.
+    private static func policy(styles: String) -> String {
+        "default-src 'self'; style-src 'sha256-\(Asset.styleDigest)' 'sha256-\(Asset.composerStyleDigest)' 'sha256-\(PageStyle.settingsDigest)'\(styles); object-src 'none'; frame-ancestors 'none'; base-uri 'none'; form-action 'self'"
+    }
 }

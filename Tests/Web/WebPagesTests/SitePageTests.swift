@@ -82,7 +82,9 @@ struct SitePageTests {
             #expect(second.contains("Within the last 24 hours"))
             let backups = try await alice.get("/admin/backups").body
             #expect(backups.contains("/backups/&lt;one&gt;") && backups.contains("atlas"))
-            _ = try await alice.send("/admin/steps/previews/skip", [token])
+            for step in FirstStep.allCases where ![.name, .rules, .people, .backup, .servers].contains(step) {
+                _ = try await alice.send("/admin/steps/\(step.rawValue)/skip", [token])
+            }
             let skipped = try await alice.send("/admin/steps/servers/skip", [token]).body
             #expect(skipped.contains("You can still do it later.") && !skipped.contains("First steps"))
             let theirs = ("token", try await bob.token())

@@ -3,6 +3,15 @@ import Microblog
 import TupleJSON
 import WebBasics
 
+extension AutoDeletionRule {
+    fileprivate var json: JSON {
+        [
+            "days": .count(days), "keep_pinned": .bool(keepsPinned), "keep_bookmarked": .bool(keepsBookmarked),
+            "keep_direct": .bool(keepsDirect),
+        ]
+    }
+}
+
 /// The lists, filters, notes and other things of a user in Starling's own file.
 extension PersonalExport {
     /// The members of the file that are arrays.
@@ -33,6 +42,7 @@ extension PersonalExport {
                 "show_media": .bool(preferences.showsMedia),
                 "show_media_in_replies": .bool(preferences.showsMediaInReplies),
                 "show_featured": .bool(preferences.showsFeatured),
+                "delete_old_posts": autoDeletion?.json ?? .null,
             ],
         ]
     }

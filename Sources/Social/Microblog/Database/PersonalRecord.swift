@@ -72,6 +72,12 @@ package struct PersonalRecord: Hashable, Sendable {
         case push
         /// `(time in milliseconds, map)`: a scheduled post.
         case scheduled
+        /// `(map)`: see `ConfirmedRule`.
+        case autoDeletion = "auto-deletion"
+        /// `(announcement)`: the owner dismissed it.
+        case announcementRead = "announcement-read"
+        /// `(announcement, emoji)`. Other members see only the counts.
+        case announcementReaction = "announcement-reaction"
         /// `(number, last read post, last removed post)`: a conversation of direct posts.
         case conversation
 

@@ -22,6 +22,7 @@ extension Microblog {
         export.blockedHosts = relationships.hosts(blockedBy: name).sorted()
         export.collections = relationships.collections(of: name, for: name).map(PersonalExport.Collection.init)
         export.preferences = accounts.preferences(of: name)
+        export.autoDeletion = autoDeletion.rule(of: name)
         return export
     }
 

@@ -70,6 +70,8 @@ package struct PersonalExport: Equatable, Sendable {
     package var blockedHosts: [String] = []
     package var collections: [Collection] = []
     package var preferences = Preferences()
+    /// Imports ignore the rule, because it would delete posts without a confirmation.
+    package var autoDeletion: AutoDeletionRule?
 
     package init() {}
 

@@ -11,6 +11,8 @@ package enum BlogChange: Sendable {
     case fact(Fact, id: TupleID)
     /// These posts got a preview of their link.
     case previewed([(post: TupleID, author: AccountName)])
+    /// An announcement was published, edited or removed.
+    case announcement(TupleID)
     /// A user has a new notification. Whether the user wants to see it is checked later: see `NotificationService.notices(causedBy:)`.
     case notified(AccountName, BlogIndex.Notification)
     /// A user reported something, or a moderator resolved a report.

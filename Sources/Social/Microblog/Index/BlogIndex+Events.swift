@@ -18,7 +18,12 @@ extension BlogIndex.State {
         case BlogSpaces.accounts: change(account: event.tuple, isPresent: isPresent)
         case BlogSpaces.sessions: accounts.change(session: event.tuple, isPresent: isPresent)
         case BlogSpaces.topics: changeRights(by: id, fields.compactMap(\.text), isPresent: isPresent)
-        case BlogSpaces.settings: change(setting: fields, id, isPresent: isPresent)
+        case BlogSpaces.settings:
+            if let announcement = Announcement(event.tuple) {
+                announcements.all[id] = isPresent ? announcement : nil
+                return .announcement(announcement.id)
+            }
+            change(setting: fields, id, isPresent: isPresent)
         case FederationSpaces.people, FederationSpaces.rules:
             change(remote: event, isPresent: isPresent)
             recountHiddenFollows()
@@ -50,6 +55,7 @@ extension BlogIndex.State {
                 gone = .removed(event.tuple.id, by: name, readers: readers)
             // Apps must reload their filters after a deletion, too.
             case .record(let record) where record.kind == .filter: gone = .fact(old, id: event.tuple.id)
+            case .record(let record) where record.kind == .announcementReaction: gone = .fact(old, id: event.tuple.id)
             // Apps show the quoted post again.
             case .withdrawnQuote: gone = .fact(old, id: event.tuple.id)
             default: break

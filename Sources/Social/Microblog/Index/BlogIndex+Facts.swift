@@ -140,6 +140,8 @@ extension BlogIndex.State {
             }
             if let vote = Vote(record, id: id) { polls.change(vote, isPresent: isPresent) }
             if let later = ScheduledPost(record, id: TupleID(id)) { schedule(later, isPresent: isPresent) }
+            change(autoDeletion: record, id, isPresent: isPresent)
+            announcements.change(record, id, isPresent: isPresent)
             arrange(record, id, isPresent: isPresent)
             decide(by: record, id, isPresent: isPresent)
         default: return

@@ -36,6 +36,8 @@ package final class BlogIndex: Sendable {
         var boosts: IDTable<FactTable.Mark> { facts.boosts }
         /// By user name. Users without such records have no entry.
         var personal: [AccountName: Personal] = [:]
+        var autoDeletions: [AccountName: ConfirmedRule] = [:]
+        var announcements = AnnouncementTable()
         var media = PictureTable()
         var previews = PreviewTable()
         var federation = FederationIndex()

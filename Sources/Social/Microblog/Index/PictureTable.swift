@@ -10,6 +10,8 @@ struct PictureTable: Sendable {
     private(set) var pending: [UInt64: AccountName] = [:]
     /// The site's custom emoji, by code.
     private(set) var emoji: [String: UInt64] = [:]
+    /// The site's logo, icon and cover.
+    private(set) var site: [SitePicture.Kind: SitePicture] = [:]
     /// The storage that each owner uses.
     private(set) var usage: [AccountName: PictureUsage] = [:]
     /// The pictures of reported posts, each with the ids of the copies that have it: see `ReportedPost`.
@@ -23,6 +25,8 @@ struct PictureTable: Sendable {
     mutating func set(_ id: UInt64, _ record: PictureRecord?) {
         if let former = records[id], emoji[former.description] == id { emoji[former.description] = nil }
         if let record, record.owner == PictureService.emojiOwner { emoji[record.description] = id }
+        if records[id]?.owner == SitePicture.owner { site = site.filter { $0.value.id.rawValue != id } }
+        if let record, let picture = SitePicture(record, id: id) { site[picture.kind] = picture }
         if let former = records[id] {
             usage[former.owner]? -= former
             if usage[former.owner]?.count == 0 { usage[former.owner] = nil }

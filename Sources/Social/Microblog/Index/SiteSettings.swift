@@ -4,6 +4,10 @@ import TupleSpace
 struct SiteSettings: Sendable {
     /// The admins' description of the site, and the id of its tuple.
     private(set) var site = (id: UInt64(0), site: Site())
+    /// The colours that follow from the accent colour, and the id of its tuple.
+    private(set) var theme: (id: UInt64, theme: Theme)?
+    /// The admins' privacy text, and the id of its tuple.
+    private(set) var privacy: (id: UInt64, text: String)?
     /// The cluster in which a restored site began, and the id of the tuple; nil for other sites.
     private(set) var origin: (id: UInt64, origin: SiteOrigin)?
     /// The public addresses that servers have or had, by tuple id.
@@ -15,6 +19,10 @@ struct SiteSettings: Sendable {
     mutating func change(_ fields: [Value], _ id: UInt64, isPresent: Bool) {
         if let new = Site(fields) {
             if isPresent { site = (id, new) } else if site.id == id { site = (0, Site()) }
+        } else if fields.count == 2, fields[0].text == SiteLook.accentKind, let number = fields[1].int {
+            if isPresent { theme = (id, Theme(accent: Colour(number))) } else if theme?.id == id { theme = nil }
+        } else if fields.count == 2, fields[0].text == Site.privacyKind, let text = fields[1].text {
+            if isPresent { privacy = (id, text) } else if privacy?.id == id { privacy = nil }
         } else if let new = SiteOrigin(fields) {
             if isPresent { origin = (id, new) } else if origin?.id == id { origin = nil }
         } else if let address = ServedAddress(fields) {

@@ -71,7 +71,7 @@ extension CustomEmoji {
 }
 
 extension BlogIndex.State {
-    fileprivate func localEmoji(in texts: [String]) -> [CustomEmoji] {
+    func localEmoji(in texts: [String]) -> [CustomEmoji] {
         guard !media.emoji.isEmpty else { return [] }
         let codes = Set(
             texts.filter { $0.utf8.count <= 2 * PostRules.messageBytes }.flatMap(CustomEmoji.codes).map(String.init))

@@ -109,6 +109,12 @@ extension PictureService {
         return FoundPicture(record: record, content: content, isForAll: isForAll, isOnProfile: isOnProfile)
     }
 
+    /// Opens a picture of the site, which everybody may see.
+    package func open(_ picture: SitePicture, isSmall: Bool) async throws -> ServedPicture {
+        guard let (record, content) = try await stored(picture.id) else { throw BlogError.noRecord }
+        return try await open(FoundPicture(record: record, content: content, isForAll: true), isSmall: isSmall)
+    }
+
     package func open(_ found: FoundPicture, isSmall: Bool) async throws -> ServedPicture {
         do {
             let open = try await open(found.record, found.content, isSmall: isSmall)

@@ -21,11 +21,17 @@ package struct PictureUsage: Equatable, Sendable {
     }
 }
 
+extension AccountName {
+    fileprivate var isPerson: Bool {
+        ![PreviewCard.owner, PictureService.emojiOwner, SitePicture.owner].contains(self)
+    }
+}
+
 extension BlogIndex {
     /// The number of bytes of all pictures, and of those of the user who has most.
     package var pictureUsage: (all: Int, largest: Int) {
         let usage = read { $0.media.usage }
-        let people = usage.filter { $0.key != PreviewCard.owner && $0.key != PictureService.emojiOwner }
+        let people = usage.filter { $0.key.isPerson }
         return (usage.values.reduce(0) { $0 + $1.bytes }, people.values.map(\.bytes).max() ?? 0)
     }
 }
@@ -34,7 +40,7 @@ extension PictureService {
     /// The users with pictures, those with the most bytes first.
     package func pictureUsage() -> [(name: AccountName, usage: PictureUsage)] {
         Self.sorted(
-            index.read { $0.media.usage }.filter { $0.key != PreviewCard.owner && $0.key != PictureService.emojiOwner })
+            index.read { $0.media.usage }.filter { $0.key.isPerson })
     }
 
     /// The pictures in previews of links.

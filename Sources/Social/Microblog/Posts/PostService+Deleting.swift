@@ -20,8 +20,20 @@ extension PostService {
         try await asItIsNow { try await deleteOnce(id, canUndo: canUndo, isNoted: isNoted, as: user) }
     }
 
+    /// Deletes a post for an author who need not be signed in.
+    /// - Parameter guarded: replaces the check of the session.
+    func delete(
+        _ id: TupleID, as user: SignedInUser, authorizedBy guarded: Transaction.Guard,
+        checking checks: [Transaction.Step]
+    ) async throws {
+        _ = try await asItIsNow {
+            try await deleteOnce(id, canUndo: false, isNoted: false, as: user, authorizedBy: guarded, checking: checks)
+        }
+    }
+
     private func deleteOnce(
-        _ id: TupleID, canUndo: Bool, isNoted: Bool, as user: SignedInUser
+        _ id: TupleID, canUndo: Bool, isNoted: Bool, as user: SignedInUser,
+        authorizedBy guarded: Transaction.Guard? = nil, checking checks: [Transaction.Step] = []
     ) async throws -> Post {
         // Moderators may delete reported posts that were not addressed to them. So read the post as its author.
         let mayModerate = user.role >= .moderator && (user.session.kind != .application || user.isModerating)
@@ -57,7 +69,7 @@ extension PostService {
                     lease: .milliseconds(undoMilliseconds)))
         }
         steps += images.prefix(BlogLimits.picturesPerPost).map { PictureService.step(toLeave: $0, by: post.user) }
-        try await take(post, as: user, atLeast: isOwn ? .user : .moderator, steps)
+        try await take(post, as: user, atLeast: isOwn ? .user : .moderator, authorizedBy: guarded, checks + steps)
         if post.limited != nil {
             // If a server crashed while it added a warning, the old tuple or a second one may be left.
             _ = try await server.take(id, from: BlogSpaces.posts)
@@ -85,10 +97,11 @@ extension PostService {
     }
 
     private func take(
-        _ post: Post, as user: SignedInUser, atLeast role: Account.Role, _ steps: [Transaction.Step]
+        _ post: Post, as user: SignedInUser, atLeast role: Account.Role, authorizedBy guarded: Transaction.Guard?,
+        _ steps: [Transaction.Step]
     ) async throws {
         var transaction = try BlogTransaction(
-            for: user, atLeast: role, steps, federating: .delete(post.id, by: post.user))
+            for: user, atLeast: role, authorizedBy: guarded, steps, federating: .delete(post.id, by: post.user))
         guard let found = try await onlyOne(post) else {
             try await database.commit(transaction)
             let taken = try await server.take(post.tupleID, from: post.space)

@@ -1,3 +1,4 @@
+import RichText
 import Localization
 import TupleSpace
 
@@ -6,6 +7,7 @@ package struct Site: Equatable, Sendable {
     package static let nameLength = 30
     package static let descriptionLength = 200
     package static let aboutLength = 10_000
+    package static let privacyLength = 20_000
     package static let contactLength = 200
     package static let ruleLimit = 20
     package static let ruleLength = 300
@@ -17,7 +19,11 @@ package struct Site: Equatable, Sendable {
     package var description = ""
     /// A longer text, in paragraphs.
     package var about = ""
+    /// The rules as the admins typed them. Use `plainRules` to cite one.
     package var rules: [String] = []
+    /// Texts from earlier releases stay plain until an admin changes them.
+    package internal(set) var isAboutMarkdown = false
+    package internal(set) var areRulesMarkdown = false
     /// The contact for visitors: an e-mail address, the address of a page, or `@name`.
     package var contact = ""
     /// The maximum number of characters in a post.
@@ -39,6 +45,23 @@ package struct Site: Equatable, Sendable {
         return isReachable || !hasName && !contact.isEmpty
     }
 
+    package var formattedRules: [FormattedText] {
+        rules.map { rule in
+            guard areRulesMarkdown else { return FormattedText(rule) }
+            // A rule is one line, so a sign at its beginning, as in "> 18 only", starts no block.
+            let text = FormattedText(markdownSource: rule)
+            return text.hasBlocks ? FormattedText(plain: rule) : text
+        }
+    }
+
+    /// The rules without the signs of Markdown. The addresses of links follow the words.
+    package var plainRules: [String] {
+        formattedRules.map { rule in
+            rule.visibleText
+                + rule.spans.filter { $0.kind == .link && !$0.target.isEmpty }.map { " (\($0.target))" }.joined()
+        }
+    }
+
     package init() {}
 
     init?(_ fields: [Value]) {
@@ -47,10 +70,14 @@ package struct Site: Equatable, Sendable {
         description = entries["description"]?.text ?? ""
         about = entries["about"]?.text ?? ""
         contact = entries["contact"]?.text ?? ""
+        isAboutMarkdown = entries["markdown about"] == .bool(true)
+        areRulesMarkdown = entries["markdown rules"] == .bool(true)
         if let length = entries["post length"]?.int, Self.postLengths.contains(length) { postLength = length }
         if case .list(let list)? = entries["rules"] { rules = list.compactMap(\.text) }
     }
 
+    /// The first field of `("privacy", Markdown)` in the settings. Older programs would drop the text from the site's own tuple.
+    static let privacyKind = "privacy"
     private static let kind = "site"
     static let template = Template([.literal(.string(kind)), .type(.map)])
 
@@ -61,6 +88,8 @@ package struct Site: Equatable, Sendable {
             .map([
                 "name": name == Self.usualName ? nil : text(name), "description": text(description),
                 "about": text(about), "contact": text(contact),
+                "markdown about": isAboutMarkdown ? .bool(true) : nil,
+                "markdown rules": areRulesMarkdown ? .bool(true) : nil,
                 "post length": postLength == Self.postLengths.lowerBound ? nil : .int(Int64(postLength)),
                 "rules": rules.isEmpty ? nil : .list(rules.map { .string($0) }),
             ]),
@@ -79,7 +108,7 @@ package struct Site: Equatable, Sendable {
         return site
     }
 
-    func check() throws(BlogError) {
+    func check(privacy: String) throws(BlogError) {
         func check(_ text: String, _ what: Phrase, _ limit: Int) throws(BlogError) {
             guard text.count <= limit, text.utf8.count <= limit * 20 else {
                 throw BlogError(.invalid, "\(what) has at most \(limit) characters; this one has \(text.count).")
@@ -88,6 +117,7 @@ package struct Site: Equatable, Sendable {
         try check(name, Phrase("The name of the site"), Self.nameLength)
         try check(description, Phrase("The description"), Self.descriptionLength)
         try check(about, Phrase("The text about the site"), Self.aboutLength)
+        try check(privacy, Phrase("The privacy text"), Self.privacyLength)
         try check(contact, Phrase("The contact"), Self.contactLength)
         for rule in rules { try check(rule, Phrase("A rule"), Self.ruleLength) }
         guard Self.postLengths.contains(postLength) else {

@@ -9,29 +9,50 @@ extension SiteService {
         return id == 0 ? nil : clock.time(of: TupleID(id))
     }
 
+    /// The admins' privacy text in Markdown, and when they wrote it; nil if the site has the standard text.
+    package var privacy: (text: String, changed: UInt64)? {
+        index.read { $0.settings.privacy }.map { ($0.text, clock.time(of: TupleID($0.id))) }
+    }
+
     /// Changes the site's description at every server.
-    package func setSite(_ site: Site, by user: SignedInUser) async throws {
+    /// - Parameter privacy: nil leaves the privacy text as it is; an empty text brings the standard one back.
+    package func setSite(_ site: Site, privacy: String? = nil, by user: SignedInUser) async throws {
         if site.postLength != current.postLength { try database.requireRichPosts() }
-        try await database.commit(BlogTransaction(for: user, atLeast: .admin, try Self.change(to: site, by: user.name)))
+        try await change(to: site, privacy, by: .user(user))
     }
 
-    package func setSite(_ site: Site, byOperator name: AccountName) async throws {
-        try await database.submit(BlogTransaction(try Self.change(to: site, by: name)))
+    package func setSite(_ site: Site, privacy: String? = nil, byOperator name: AccountName) async throws {
+        try await change(to: site, privacy, by: .operator(name))
     }
 
-    private static func change(to site: Site, by name: AccountName) throws(BlogError) -> [Transaction.Step] {
-        let site = site.plain()
-        try site.check()
-        return [
+    private func change(to site: Site, _ privacy: String?, by admin: Administrator) async throws {
+        var site = site.plain()
+        let privacy = privacy.map { PostRules.plain(message: $0) }
+        try site.check(privacy: privacy ?? "")
+        let former = try await readSite()
+        site.isAboutMarkdown = former.isAboutMarkdown || site.about != former.about
+        site.areRulesMarkdown = former.areRulesMarkdown || site.rules != former.rules
+        var steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(Site.template)),
-            .write(site.fields, to: BlogSpaces.settings), .auditEntry("describe the site", name, site.name),
+            .write(site.fields, to: BlogSpaces.settings), .auditEntry("describe the site", admin.name, site.name),
         ]
+        if let privacy, try await readPrivacy() != privacy {
+            try database.requireRichPosts()
+            steps.append(.takeIfAny(space: BlogSpaces.settings, .init(Template.strings(Site.privacyKind, nil))))
+            if !privacy.isEmpty {
+                steps.append(.write([.string(Site.privacyKind), .string(privacy)], to: BlogSpaces.settings))
+            }
+        }
+        try await database.commit(steps, byAdmin: admin)
     }
 
     /// Reads the site's description from the cluster, for programs without an index.
-    package func readSite() async throws -> Site {
-        let found = try await server.read(
-            Site.template, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable)
-        return found.tuple.flatMap { Site($0.tuple.fields) } ?? Site()
+    package func readSite() async throws -> Site { try await read(Site.template).flatMap { Site($0) } ?? Site() }
+
+    package func readPrivacy() async throws -> String { try await read(.strings(Site.privacyKind, nil))?[1].text ?? "" }
+
+    func read(_ setting: Template) async throws -> [Value]? {
+        try await server.read(setting, from: BlogSpaces.settings, timeout: .none, consistency: .linearizable).tuple?
+            .tuple.fields
     }
 }

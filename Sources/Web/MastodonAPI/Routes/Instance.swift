@@ -21,12 +21,13 @@ extension MastodonAPI {
         on("v1/instance") { try await instance($0) }
         on("v2/instance") { try await secondInstance($0) }
         on("v1/instance/extended_description") { call in
-            let about = microblog.site.current.about
+            let site = microblog.site.current
+            let renderer = renderer(of: site.about, call)
             let text =
-                about.isEmpty
+                site.about.isEmpty
                 ? About.html([description, About.more()])
-                : TextHTML(origin: call.entities.origin, people: microblog.accounts.people(mentionedIn: about)).html(
-                    ofPlain: about)
+                : site.isAboutMarkdown
+                    ? renderer.html(ofMarkdown: site.about, headingLevel: 2) : renderer.html(ofPlain: site.about)
             return call.respond([
                 "updated_at": .string(microblog.site.siteChanged.map(Timestamp.precise) ?? About.privacyDate),
                 "content": .string(text),
@@ -34,7 +35,15 @@ extension MastodonAPI {
         }
         on("v1/instance/rules") { $0.respond(rules) }
         on("v1/instance/privacy_policy") { call in
-            call.respond(["updated_at": .string(About.privacyDate), "content": .string(About.html(About.privacy()))])
+            guard let (text, changed) = microblog.site.privacy else {
+                return call.respond([
+                    "updated_at": .string(About.privacyDate), "content": .string(About.html(About.privacy())),
+                ])
+            }
+            return call.respond([
+                "updated_at": .string(Timestamp.precise(milliseconds: changed)),
+                "content": .string(renderer(of: text, call).html(ofMarkdown: text, headingLevel: 2)),
+            ])
         }
         on("v1/instance/languages") { $0.respond(PostLanguages.json) }
         on("v1/instance/peers") { $0.respond(.array(microblog.federation.peers.sorted().map { .string($0) })) }
@@ -46,7 +55,7 @@ extension MastodonAPI {
         on("v1/instance/domain_blocks") { $0.respond(publishedServers ?? []) }
 
         on("v1/custom_emojis") { $0.respond($0.entities.emoji(microblog.pictures.emoji)) }
-        self.on(&routes, .get, "/api/v1/announcements") { $0.respond([]) }
+        addAnnouncements(to: &routes)
         on("v1/accounts/:id/identity_proofs") { $0.respond([]) }
         on("v1/annual_reports") { $0.respond(["annual_reports": [], "accounts": [], "statuses": []]) }
         on("v1/instance/translation_languages") { $0.respond([:]) }
@@ -74,10 +83,14 @@ extension MastodonAPI {
         return own.isEmpty ? About.description : own
     }
 
+    private func renderer(of text: String, _ call: Call) -> TextHTML {
+        TextHTML(origin: call.entities.origin, people: microblog.accounts.people(mentionedIn: text))
+    }
+
     /// The rules are counted from 1. Reports name them by these numbers.
     private var rules: JSON {
         .array(
-            microblog.site.current.rules.enumerated().map { number, rule in
+            microblog.site.current.plainRules.enumerated().map { number, rule in
                 ["id": .string("\(number + 1)"), "text": .string(rule), "hint": "", "translations": [:]]
             })
     }
@@ -116,7 +129,7 @@ extension MastodonAPI {
                 "user_count": .count(counts.accounts), "status_count": .count(counts.posts),
                 "domain_count": .count(1 + microblog.federation.peerCount),
             ],
-            "thumbnail": .string("\(call.entities.origin)\(Asset.thumbnail.url)"),
+            "thumbnail": .string(call.entities.origin + (microblog.site.look.thumbnail?.path ?? Asset.thumbnail.url)),
             "languages": [.string(PostLanguages.usual)],
             "registrations": .bool(rule == .open), "approval_required": false,
             "invites_enabled": .bool(rule == .invitation),
@@ -126,7 +139,13 @@ extension MastodonAPI {
 
     private func secondInstance(_ call: Call) async throws -> Response {
         let (origin, rule) = (call.entities.origin, try await microblog.accounts.signUpRule())
-        let (about, thumbnail) = (JSON.string("\(origin)/about"), JSON.string("\(origin)\(Asset.thumbnail.url)"))
+        let (about, look) = (JSON.string("\(origin)/about"), microblog.site.look)
+        let thumbnail = JSON.string(origin + (look.thumbnail?.path ?? Asset.thumbnail.url))
+        let blurhash = look.thumbnail == nil ? Self.thumbnailBlurHash : look.thumbnail?.record.files?.blurhash
+        let icon: JSON = [
+            "src": .string(origin + (look.pictures[.icon]?.path ?? Asset.icon.url)),
+            "size": .string(look.pictures[.icon]?.size ?? "512x512"),
+        ]
         return call.respond([
             "domain": .string(microblog.federation.setting?.accountDomain ?? call.context.origin.host),
             "title": .string(microblog.site.current.name),
@@ -134,9 +153,9 @@ extension MastodonAPI {
             "source_url": "", "description": .string(description),
             "usage": ["users": ["active_month": .count(microblog.publishedCounts.active)]],
             "thumbnail": [
-                "url": thumbnail, "description": "", "blurhash": .string(Self.thumbnailBlurHash),
+                "url": thumbnail, "description": "", "blurhash": .text(blurhash),
                 "versions": ["@1x": thumbnail, "@2x": thumbnail],
-            ], "icon": [["src": .string("\(origin)\(Asset.icon.url)"), "size": "512x512"]],
+            ], "icon": [icon],
             "languages": [.string(PostLanguages.usual)],
             "configuration": await configuration().adding([
                 "urls": [

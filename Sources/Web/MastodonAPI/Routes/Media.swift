@@ -1,4 +1,3 @@
-import Blobs
 import HTTPServer
 import MicroblogHTTP
 import HTTPTypes
@@ -110,7 +109,7 @@ extension MastodonAPI {
         let headers = Self.headers(tag, found)
         // Compare the tag before opening the file, which may be on another server.
         if context.knows(tag) { return Response(status: .notModified, headers: headers) }
-        return Self.response(try await microblog.pictures.open(found, isSmall: isSmall), headers, context)
+        return try await microblog.pictures.open(found, isSmall: isSmall).response(headers, context)
     }
 
     /// A picture hardly ever changes, but it may be deleted, or may be visible only to some people. So clients must ask
@@ -122,19 +121,5 @@ extension MastodonAPI {
             .cacheControl: "\(picture.isForAll ? "public" : "private"), \(time)", .eTag: tag,
             .contentSecurityPolicy: "default-src 'none'; sandbox", .accessControlAllowOrigin: "*",
         ]
-    }
-
-    private static func response(_ picture: ServedPicture, _ headers: HTTPFields, _ context: RequestContext) -> Response
-    {
-        var headers = headers
-        headers[.contentType] = picture.type?.rawValue ?? "application/octet-stream"
-        // A file that is no image was written directly into the tuplespace. Browsers must not show it under this server's name.
-        if picture.type == nil { headers[.contentDisposition] = "attachment" }
-        return context.fileResponse(length: picture.content.byteCount, headers: headers, inPartsOf: 128 << 10) {
-            [content = picture.content] part in
-            let piece = try await content.read(at: part.lowerBound, upTo: part.count)
-            guard !piece.isEmpty else { throw BlobFailure(.damaged, "a picture is shorter than it was") }
-            return piece
-        }
     }
 }

@@ -1,3 +1,4 @@
+import TupleJSON
 import Microblog
 import NIOCore
 import Synchronization
@@ -10,6 +11,8 @@ package final class MastodonStreams: Sendable {
         var stream: StreamName
         /// The user as whom they read, or nil if nobody is signed in.
         var reader: AccountName?
+
+        var hasAnnouncements: Bool { if case .user = stream { true } else { false } }
     }
 
     struct Listener: Sendable {
@@ -113,6 +116,8 @@ package final class MastodonStreams: Sendable {
             }
         case .previewed(let posts):
             for (post, author) in posts { await tell("status.update", of: post, by: author, listeners) }
+        case .announcement(let id): tell(announcement: id, listeners)
+        case .fact(.record(let record), _) where record.kind == .announcementReaction: tell(reaction: record, listeners)
         case .fact(.record(let record), _): tell(record, listeners)
         case .fact, .reported: return
         case .notified(let name, _):
@@ -189,6 +194,27 @@ package final class MastodonStreams: Sendable {
     private func entities(_ view: View) -> Entities {
         Entities(
             microblog: microblog, kept: kept, origin: view.origin, reader: view.reader, knowsBlur: view.knowsBlur)
+    }
+
+    // MARK: - Announcements
+
+    private func tell(announcement id: TupleID, _ listeners: Listeners) {
+        guard let shown = microblog.announcements.find(id) else {
+            return tell(StreamEvent("announcement.delete", word: id.description), listeners, where: \.hasAnnouncements)
+        }
+        var events: [View: StreamEvent] = [:]
+        for (audience, listeners) in listeners where audience.hasAnnouncements {
+            for listener in listeners.values {
+                let view = View(listener, reader: nil)
+                listener.hear(&events[view, default: StreamEvent("announcement", entities(view).announcement(shown))])
+            }
+        }
+    }
+
+    private func tell(reaction record: PersonalRecord, _ listeners: Listeners) {
+        guard let (id, name, count) = microblog.announcements.reaction(changedBy: record) else { return }
+        let payload: JSON = ["name": .string(name), "count": .count(count), "announcement_id": .string(id.description)]
+        tell(StreamEvent("announcement.reaction", payload), listeners, where: \.hasAnnouncements)
     }
 
     // MARK: - Posts

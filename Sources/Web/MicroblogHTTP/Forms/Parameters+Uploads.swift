@@ -25,7 +25,7 @@ package struct UploadedFile: Sendable {
     /// Counts the file's bytes against the limits of uploads, as long as this file exists.
     fileprivate let request: UploadSpace.Request?
 
-    var isVideoOrSound: Bool { PictureFile.isVideoOrSound(beginning: beginning) }
+    package var isVideoOrSound: Bool { PictureFile.isVideoOrSound(beginning: beginning) }
 }
 
 extension Parameters {

@@ -22,6 +22,13 @@ package struct TextHTML {
 
     package func html(ofPlain text: String) -> String { html(of: FormattedText(plain: text)) }
 
+    /// A text that admins wrote in Markdown, in paragraphs.
+    package func html(ofMarkdown text: String, headingLevel: Int? = nil, emoji: [CustomEmoji] = []) -> String {
+        var renderer = renderer(.paragraphs)
+        (renderer.headingLevel, renderer.emoji) = (headingLevel, emoji)
+        return renderer.html(of: FormattedText(markdownSource: text))
+    }
+
     /// The text without a paragraph around it, as apps expect it in the fields of a profile.
     package func line(_ text: FormattedText) -> String { renderer(.preserved).html(of: text) }
 

@@ -10,6 +10,7 @@ enum SettingsPage: String, CaseIterable {
     case filters = "/account/filters"
     /// Muted and blocked people.
     case hidden = "/account/muted"
+    case oldPosts = "/account/old-posts"
     case data = "/account/your-data"
     /// From another instance, or to one.
     case moving = "/account/moving"
@@ -22,6 +23,7 @@ enum SettingsPage: String, CaseIterable {
         case .preferences: say("Preferences")
         case .filters: say("Filters")
         case .hidden: say("Muted and blocked")
+        case .oldPosts: say("Old posts")
         case .data: say("Your data")
         case .moving: say("Moving")
         }

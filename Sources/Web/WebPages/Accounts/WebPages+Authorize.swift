@@ -54,7 +54,7 @@ extension WebPages {
         var response = response
         let scheme = redirect.prefix { $0 != ":" }
         if redirect != ClientApplication.outOfBand {
-            response.headers[.contentSecurityPolicy] = Self.contentPolicy.replacing(
+            response.headers[.contentSecurityPolicy] = response.headers[.contentSecurityPolicy]?.replacing(
                 "form-action 'self'", with: "form-action 'self' \(scheme):")
         }
         return response

@@ -165,7 +165,7 @@ extension WebPages {
         }
         if !microblog.site.current.rules.isEmpty {
             form.paragraphs.append(say("Rules"))
-            form.points = microblog.site.current.rules
+            form.points = microblog.site.current.plainRules
         }
         let way = back == "/" ? nil : "back=\(PercentCoding.encode(back))"
         form.links = [

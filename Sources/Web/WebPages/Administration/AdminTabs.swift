@@ -9,8 +9,10 @@ enum AdminPage: String, CaseIterable {
     case invitations = "/admin/invitations"
     case access = "/admin/access"
     case topics = "/admin/topics"
+    case announcements = "/admin/announcements"
     case log = "/admin/log"
     case site = "/admin/site"
+    case appearance = "/admin/appearance"
     case federation = "/admin/federation"
     case relays = "/admin/relays"
     case emoji = "/admin/emoji"
@@ -26,6 +28,8 @@ enum AdminPage: String, CaseIterable {
         case .invitations: say("Invitations")
         case .access: say("Visitors")
         case .topics: say("Topics")
+        case .announcements: say("Announcements")
+        case .appearance: say("Appearance")
         case .log: say("Activity log")
         case .site: say("About this place")
         case .federation: say("Federation")

@@ -36,19 +36,7 @@ extension WebPages {
     func overviewPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
         let (say, now) = (viewer.say, microblog.clock.now)
         let (status, backup) = (await cluster.snapshot(), try await microblog.backups.last())
-        let skipped = try await microblog.site.skippedSteps()
         let accounts = microblog.site.counts(now: now).accounts
-        let steps = FirstStep.allCases.filter { step in
-            guard !skipped.contains(step) else { return false }
-            return switch step {
-            case .name: microblog.site.current.name == Site.usualName && microblog.site.current.description.isEmpty
-            case .rules: microblog.site.current.rules.isEmpty
-            case .people: accounts < 2
-            case .servers: status.members.count < 3 || status.members.contains { !$0.isReachable }
-            case .backup: backup == nil
-            case .previews: !microblog.previews.isOn && !microblog.previews.isDecided
-            }
-        }
         let age = BackupAge(backup, try await microblog.backups.plan(), now: now)
         let last = try await microblog.site.lostBackup() == nil ? age.label(say) : say("The last backup is gone")
         let undone = try await microblog.restoring.undoneActions().count
@@ -83,50 +71,13 @@ extension WebPages {
         let view = OverviewView(
             frame: await frame(say("Administration"), at: "/admin", viewer), tabs: adminTabs(.overview, viewer),
             token: viewer.formToken, problem: outcome.problem,
-            interruption: interruption.map { say(FederationAdmin.sentence(for: $0)) }, hasSteps: !steps.isEmpty,
-            steps: steps.map { OverviewView.Step($0, servers: status.members.count, say) }, lines: lines)
+            interruption: interruption.map { say(FederationAdmin.sentence(for: $0)) },
+            guide: try await guide(user, say), lines: lines)
         return page(view, template: "admin", status: outcome.status)
     }
 }
 
 struct OverviewView: FramedView {
-    struct Step: Sendable {
-        var id: String
-        var title: String
-        var text: String
-        var url: String
-        /// The skip button's label for screen readers, which may read the buttons alone.
-        var skip: String
-
-        init(_ step: FirstStep, servers: Int, _ say: Language) {
-            id = step.rawValue
-            switch step {
-            case .name:
-                (title, url) = (say("Name this place"), "/admin/site")
-                text = say("A name and a sentence tell visitors where they are.")
-            case .rules:
-                (title, url) = (say("Write a few rules"), "/admin/site#rules")
-                text = say("People see them before they sign up.")
-            case .people:
-                (title, url) = (say("Invite people"), "/admin/invitations")
-                text = say("One link is enough for everybody you know.")
-            case .servers where servers < 3:
-                (title, url) = (say("Add servers"), "/cluster")
-                text = say("With three servers, one can fail and everything keeps working.")
-            case .servers:
-                (title, url) = (say("See why a server does not answer"), "/cluster")
-                text = say("The page says what to do.")
-            case .backup:
-                (title, url) = (say("Make a backup"), "/admin/backups")
-                text = say("It brings back what was deleted by mistake.")
-            case .previews:
-                (title, url) = (say("Decide about previews of links"), "/admin/site#previews")
-                text = say("Posts can show the title and a picture of a linked page.")
-            }
-            skip = say("Skip: \(title)")
-        }
-    }
-
     struct Line: Sendable {
         var url: String
         var name: String
@@ -144,8 +95,7 @@ struct OverviewView: FramedView {
     var problem: String?
     /// Why this server does not federate although federation is on.
     var interruption: String?
-    var hasSteps: Bool
-    var steps: [Step]
+    var guide: GuideView?
     var lines: [Line]
 }
 

@@ -8,12 +8,14 @@ import Microblog
 /// The page where admins describe the site.
 extension WebPages {
     func addSite(to routes: inout Routes) {
-        onPage(&routes, "/admin/site", needs: .admin) { await sitePage($1, $2, .none) }
+        onPage(&routes, "/admin/site", needs: .admin) { try await sitePage($1, $2, .none) }
         routes.on(.post, "/admin/site") { context in
-            try await answer(context, needs: .admin, showing: sitePage) { user, form in
+            // A character of the long texts can take nine bytes or more in a form.
+            let form = try await Parameters.read(context, upTo: 4 * GatewayLimits.formBytes)
+            return try await answer(context, form, needs: .admin, showing: sitePage) { user, form in
                 var site = Self.site(form)
                 site.postLength = form["length"].map { Int($0.trimmed) ?? 0 } ?? microblog.site.current.postLength
-                try await microblog.site.setSite(site, by: user)
+                try await microblog.site.setSite(site, privacy: form["privacy"], by: user)
                 // Forms of earlier versions have no such field.
                 let previews = form["previews"].map { $0 == "on" } ?? microblog.previews.isOn
                 if previews != microblog.previews.isOn { try await microblog.previews.turn(on: previews, by: user) }
@@ -40,12 +42,13 @@ extension WebPages {
         )
     }
 
-    private func sitePage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
+    private func sitePage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
         let (site, say, isOn) = (microblog.site.current, viewer.say, microblog.previews.isOn)
         let view = SiteView(
             frame: await frame(say("About this place"), at: "/admin/site", viewer),
             tabs: adminTabs(.site, viewer),
-            token: viewer.formToken, problem: outcome.problem, site: site,
+            token: viewer.formToken, problem: outcome.problem, guide: try await guide(after: .previews, user, say),
+            site: site, privacy: microblog.site.privacy?.text ?? "",
             rules: site.rules.joined(separator: "\n"),
             contactAdvice: site.isContactForVisitors ? nil : Self.contactAdvice(say),
             previews: [
@@ -61,7 +64,9 @@ struct SiteView: FramedView {
     var tabs: [PageTab]
     var token: String
     var problem: String?
+    var guide: GuideView?
     var site: Site
+    var privacy: String
     /// The rules, one on each line.
     var rules: String
     /// Advice for the admin if people who are signed out cannot use the contact.

@@ -53,6 +53,12 @@ struct Frame: Sendable {
     var title: String
     /// The site's name.
     var site: String
+    var colours: Colours?
+    var logo, icon: Picture?
+    /// The address of the site's cover.
+    var cover: String?
+    /// Nil for visitors, and if the site has no announcements.
+    var announcements: Announcements?
     /// The preview for search engines and shared links. If it is nil, they get the site's description.
     var preview: LinkPreview?
     /// Whether search engines are asked to leave the page out.
@@ -100,7 +106,7 @@ extension WebPages {
             }
         }
         let tabs = await tabs(viewer, place)
-        return Frame(
+        var frame = Frame(
             language: say.code, title: title, site: microblog.site.current.name,
             hasSettingsStyle: Self.settingsPaths.contains(where: path.hasPrefix), tabs: tabs.main, moreTabs: tabs.more,
             reader: reader(viewer),
@@ -108,6 +114,13 @@ extension WebPages {
             server: status.server, others: others, hasOthers: !others.isEmpty, path: path,
             banner: banner ?? Self.warning(status, say), notice: viewer.notice,
             renewedCookie: viewer.renewedCookie, sent: viewer.sent)
+        frame.show(microblog.site.look)
+        frame.announcements = announcements(for: viewer, onTimeline: place == .home || place == .everyone)
+        if place == .home, frame.banner == nil, let user = viewer.user, microblog.autoDeletion.isPaused(for: user.name)
+        {
+            frame.banner = Self.autoDeletionPause(say)
+        }
+        return frame
     }
 
     private func tabs(_ viewer: Viewer, _ place: Frame.Place?) async -> (main: [Frame.Tab], more: [Frame.Tab]) {

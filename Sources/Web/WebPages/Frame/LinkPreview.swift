@@ -30,6 +30,7 @@ extension LinkPreview {
         let site = microblog.site.current
         (url, title, self.description) = (origin + words.path, site.name, description)
         image = origin + Asset.thumbnail.url
+        show(microblog.site.look, origin)
         switch timeline {
         case .everyone: return
         case .topic: title = say("\(words.title) at \(site.name)")
@@ -38,7 +39,14 @@ extension LinkPreview {
             title = "\(account.displayName ?? account.handle.text) (@\(account.handle))"
             let note = account.shownProfile.note
             if !note.isEmpty { self.description = String(note.prefix(200)) }
-            (image, kind) = (origin + Avatar.url(of: account, isLarge: true), "profile")
+            (image, kind, size) = (origin + Avatar.url(of: account, isLarge: true), "profile", "summary")
         }
+    }
+
+    /// Shows the site's own picture, if it has one.
+    mutating func show(_ look: SiteLook, _ origin: String) {
+        guard let picture = look.thumbnail else { return }
+        image = origin + picture.path
+        if picture.kind == .cover { size = "summary_large_image" }
     }
 }

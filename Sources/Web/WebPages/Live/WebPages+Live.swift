@@ -115,7 +115,7 @@ extension WebPages {
         // The user read or cleared their notifications or messages, perhaps on another device.
         case .fact(.record(let record), _): [.marker, .conversation].contains(record.kind) && record.by == name
         case .fact(.cleared(let by, _), _), .fact(.dismissed(let by, _), _): by == name
-        case .changed, .previewed, .fact: false
+        case .changed, .previewed, .announcement, .fact: false
         }
     }
 

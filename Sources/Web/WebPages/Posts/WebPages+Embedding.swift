@@ -27,11 +27,13 @@ extension WebPages {
         let status = try await microblog.timelines.statuses([id].compactMap { $0 }, for: nil).first
         let viewer = Viewer(hasAccounts: true, say: say)
         let view = EmbedView(
-            site: microblog.site.current.name, url: status.map(Self.path) ?? "/",
+            colours: microblog.site.look.theme.map(Frame.Colours.init), site: microblog.site.current.name,
+            url: status.map(Self.path) ?? "/",
             post: status.map { PostView($0, microblog.clock, back: "/", viewer: viewer, in: nil).html })
         var response = Self.page(
-            piece(view, template: "embed", in: say), in: say, status: status == nil ? .notFound : .ok)
-        response.headers[.contentSecurityPolicy] = Self.contentPolicy.replacing(
+            piece(view, template: "embed", in: say), in: say, status: status == nil ? .notFound : .ok,
+            colours: view.colours)
+        response.headers[.contentSecurityPolicy] = response.headers[.contentSecurityPolicy]?.replacing(
             "frame-ancestors 'none'", with: "frame-ancestors *")
         return response
     }
@@ -39,6 +41,7 @@ extension WebPages {
 
 /// A post in a frame of another site.
 struct EmbedView: Sendable {
+    var colours: Frame.Colours?
     var site: String
     var url: String
     /// The post as HTML; nil if it is gone, or not everybody may read it.

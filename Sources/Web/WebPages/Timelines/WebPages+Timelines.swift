@@ -60,7 +60,8 @@ extension WebPages {
             var shared = view
             shared.form?.key = CachedPage.key
             let made = CachedPage(
-                piece(shared, template: "timeline", in: say), of: Self.page("", in: say, status: status))
+                piece(shared, template: "timeline", in: say),
+                of: Self.page("", in: say, status: status, colours: shared.frame.colours))
             kept.keep(made, at: address, revision: revision)
             return made.response(to: context)
         }

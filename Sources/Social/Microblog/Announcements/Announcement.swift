@@ -1,0 +1,47 @@
+import TupleSpace
+
+/// A message from the admins to all members. Kept as `("announcement", map)` in the settings, with a lease if it ends.
+package struct Announcement: Equatable, Sendable {
+    package var id = TupleID(0)
+    /// Markdown.
+    package var text: String
+    /// When the text was last written, in milliseconds since 1970.
+    package var updated: UInt64
+    package var end: UInt64?
+
+    private static let kind = "announcement"
+    static let template = Template([.literal(.string(kind)), .type(.map)])
+
+    var fields: [Value] {
+        [.string(Self.kind), .map(["text": .string(text), "updated": .id(updated), "end": end.map { .id($0) }])]
+    }
+
+    /// The lease alone is not enough, because it stands still while the site is down.
+    func isCurrent(at now: UInt64) -> Bool { end.map { now < $0 } ?? true }
+}
+
+extension Announcement {
+    init?(_ stored: StoredTuple) {
+        let fields = stored.tuple.fields
+        guard fields.count == 2, fields[0].text == Self.kind, let entries = fields[1].entries,
+            let text = entries["text"]?.text
+        else { return nil }
+        self.init(id: stored.id, text: text, updated: entries["updated"]?.id ?? 0, end: entries["end"]?.id)
+    }
+}
+
+/// An announcement as one member sees it.
+package struct ShownAnnouncement: Sendable {
+    package struct Reaction: Sendable {
+        /// A Unicode emoji, or the code of a custom one.
+        package var name: String
+        package var count: Int
+        package var isOwn: Bool
+        /// The path of a custom emoji's picture.
+        package var picture: String?
+    }
+
+    package var announcement: Announcement
+    package var isRead: Bool
+    package var reactions: [Reaction]
+}

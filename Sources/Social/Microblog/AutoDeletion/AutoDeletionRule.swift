@@ -1,0 +1,56 @@
+import TupleSpace
+
+/// A user's choice to have old posts deleted.
+package struct AutoDeletionRule: Equatable, Sendable {
+    /// The age at which a post is deleted.
+    package var days: Int
+    package var keepsPinned = true
+    /// Only the author's own bookmarks count.
+    package var keepsBookmarked = true
+    package var keepsDirect = true
+
+    package init(days: Int) { self.days = days }
+
+    /// The time before which posts are too old.
+    package func cutoff(at now: UInt64) -> UInt64 { now - min(now, UInt64(days) * 86_400_000) }
+}
+
+/// A rule that its owner confirmed. Kept as `("auto-deletion", user, map)`.
+struct ConfirmedRule: Sendable {
+    let id: TupleID
+    let record: PersonalRecord
+    let rule: AutoDeletionRule
+    /// The time of the site's last restore before the confirmation, or 0.
+    let restored: UInt64
+
+    init?(_ record: PersonalRecord, id: UInt64) {
+        guard record.kind == .autoDeletion, record.values.count == 1, let entries = record.values[0].entries,
+            let days = entries["days"]?.int, BlogLimits.autoDeletionDays.contains(days)
+        else { return nil }
+        var rule = AutoDeletionRule(days: days)
+        rule.keepsPinned = entries["keep pinned"] != .bool(false)
+        rule.keepsBookmarked = entries["keep bookmarked"] != .bool(false)
+        rule.keepsDirect = entries["keep direct"] != .bool(false)
+        (self.id, self.record, self.rule, restored) = (TupleID(id), record, rule, entries["restored"]?.id ?? 0)
+    }
+
+    static func record(_ rule: AutoDeletionRule, by name: AccountName, restored: UInt64) -> PersonalRecord {
+        let map = Value.map([
+            "days": .int(Int64(rule.days)), "keep pinned": .bool(rule.keepsPinned),
+            "keep bookmarked": .bool(rule.keepsBookmarked), "keep direct": .bool(rule.keepsDirect),
+            "restored": .id(restored),
+        ])
+        return PersonalRecord(.autoDeletion, by: name, [map])
+    }
+}
+
+extension BlogIndex.State {
+    var lastRestore: UInt64 { settings.origin?.origin.restored ?? 0 }
+
+    mutating func change(autoDeletion record: PersonalRecord, _ id: UInt64, isPresent: Bool) {
+        guard let rule = ConfirmedRule(record, id: id), isPresent || autoDeletions[record.by]?.id == rule.id else {
+            return
+        }
+        autoDeletions[record.by] = isPresent ? rule : nil
+    }
+}

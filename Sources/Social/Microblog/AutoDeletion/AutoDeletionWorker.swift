@@ -1,0 +1,102 @@
+import TupleSpace
+
+/// Deletes old posts in rounds. One server claims a round, and its finished claim keeps all servers from the next one for a while.
+///
+/// The clocks of all servers may be wrong together, and a site may have only one. So each round stores the latest time that the next one may
+/// believe. That time advances at most twice as fast as lease time, which no wall clock moves.
+struct AutoDeletionWorker: BlogService {
+    let database: BlogDatabase
+    let posts: PostService
+    /// The time of the restore with which this server began, if any.
+    var restored: UInt64?
+
+    /// The pauses after a full round and after any other, in milliseconds.
+    private static let pauses: (busy: UInt64, idle: UInt64) = (60_000, 600_000)
+    private static let lease = Duration.seconds(60)
+    private static let horizonKind = "auto-deletion time"
+    private static let horizon = Template.strings(horizonKind, nil)
+
+    private struct ClockJump: Error, CustomStringConvertible {
+        let description =
+            "the time jumped ahead by more than a day. If the clock is right, deletions catch up by themselves"
+    }
+
+    func run() async {
+        while await Task.pause(for: .seconds(15)) {
+            await log.attempt(to: "delete old posts") { try await round() }
+        }
+    }
+
+    /// Does a round if one is due. A site without rules writes nothing.
+    func round() async throws {
+        guard index.isCurrent, let now = clock.certainNow, !rules(at: now).isEmpty else { return }
+        let claim = Claim([.string("auto-deletion")], in: BlogSpaces.settings, of: database)
+        guard try await claim.state() == .free, try await claim.take(for: Self.lease) else { return }
+        try await database.catchUp(.local)
+        let rules = rules(at: now)
+        let stored = try await server.read(Self.horizon, from: BlogSpaces.settings, timeout: .none, consistency: .local)
+        // A user who confirms a rule sees its effect at that time, so the time needs no further proof.
+        let horizon = max(stored.tuple?.tuple.fields[1].id ?? 0, rules.map { clock.time(of: $0.id) }.min() ?? 0)
+        if now > horizon + 86_400_000 { log.record(ClockJump(), failingTo: "delete old posts on time") }
+        let isFull = await claim.extended(by: Self.lease) {
+            var left = BlogLimits.autoDeletionsPerMinute
+            for rule in rules.shuffled() where left > 0 && !Task.isCancelled {
+                left -= await apply(rule, at: min(now, max(horizon, clock.time(of: rule.id))), limit: left)
+            }
+            return left == 0
+        }
+        let pause = isFull ? Self.pauses.busy : Self.pauses.idle
+        let next = max(horizon, min(now, horizon) + 2 * pause)
+        try await claim.finish(
+            rememberedFor: .milliseconds(pause),
+            [
+                .takeIfAny(space: BlogSpaces.settings, .init(Self.horizon)),
+                .write([.string(Self.horizonKind), .id(next)], to: BlogSpaces.settings),
+            ])
+    }
+
+    /// The rules that are in force. The posts of suspended users stay, because those users cannot change their rules.
+    private func rules(at now: UInt64) -> [ConfirmedRule] {
+        index.read { state in
+            // Until a restore is finished, the rules of the backup do not look paused.
+            guard restored == nil || restored == state.lastRestore else { return [] }
+            // A rule that was confirmed while the clock was ahead has a time in the future, and must not wait for it.
+            return state.autoDeletions.values.filter {
+                $0.restored == state.lastRestore && state.accounts[$0.record.by.key]?.standing == .active
+                    && abs(Int(now) - Int(clock.time(of: $0.id))) >= BlogLimits.autoDeletionDelayMinutes * 60_000
+            }
+        }
+    }
+
+    /// - Returns: the number of attempts.
+    private func apply(_ rule: ConfirmedRule, at now: UInt64, limit: Int) async -> Int {
+        let due = AutoDeletionService(database: database).due(by: rule, at: now, limit: limit)
+        for post in due where !Task.isCancelled {
+            do {
+                try await delete(post, by: rule)
+            } catch let error as BlogError where [.signedOut, .notFound, .conflict].contains(error.kind) {
+                // The author has just changed the rule, or deleted, pinned or bookmarked the post.
+            } catch {
+                log.record(error, failingTo: "delete an old post")
+            }
+        }
+        return due.count
+    }
+
+    /// Deletes a post as its author would. The transaction checks the rule and the exceptions again.
+    func delete(_ post: TupleID, by confirmed: ConfirmedRule) async throws {
+        let name = confirmed.record.by
+        guard let account = index.read({ $0.accounts[name.key] }), account.name == name else { return }
+        var exceptions: [Fact] = []
+        if confirmed.rule.keepsPinned {
+            exceptions.append(.record(PersonalRecord(.pin, by: name, [.id(post.rawValue)])))
+        }
+        if confirmed.rule.keepsBookmarked { exceptions.append(.bookmark(by: name, post: post.rawValue)) }
+        let session = SessionRecord(
+            digest: Secret.digest(""), name: name, kind: .application, application: "Automatic deletion")
+        try await posts.delete(
+            post, as: SignedInUser(account: account, session: session),
+            authorizedBy: .read(space: BlogSpaces.own, .init(confirmed.record.template)),
+            checking: exceptions.map { .absent(space: $0.space, .init($0.template)) })
+    }
+}

@@ -1,0 +1,90 @@
+import TupleSpace
+import HTTPServer
+import ClusterStatus
+import Localization
+import Microblog
+
+/// The guide through the first steps. The overview lists the open steps, and the page of a step leads to the next one.
+extension WebPages {
+    /// - Parameter last: the last step of the page that shows the guide.
+    /// - Returns: nil if no later step is open.
+    func guide(after last: FirstStep? = nil, _ user: SignedInUser, _ say: Language) async throws -> GuideView? {
+        let (status, all) = (await cluster.snapshot(), FirstStep.allCases)
+        let skipped = try await microblog.site.skippedSteps()
+        var open: [FirstStep] = []
+        for step in all where !skipped.contains(step) {
+            if try await isOpen(step, for: user, status) { open.append(step) }
+        }
+        let later = last == nil ? all[...] : all.drop { $0 != last }.dropFirst()
+        let steps = later.filter(open.contains).map { GuideView.Step($0, servers: status.members.count, say) }
+        let done = all.count - open.count
+        return steps.first.map { GuideView(progress: say("\(done) of \(all.count) done"), next: $0, steps: steps) }
+    }
+
+    private func isOpen(_ step: FirstStep, for user: SignedInUser, _ status: ClusterStatus) async throws -> Bool {
+        let (site, look) = (microblog.site.current, microblog.site.look)
+        return switch step {
+        case .name: site.name == Site.usualName && site.description.isEmpty
+        case .rules: site.rules.isEmpty
+        case .about: site.about.isEmpty
+        case .previews: !microblog.previews.isOn && !microblog.previews.isDecided
+        case .look: look.theme == nil && look.pictures.isEmpty
+        case .announcement: microblog.announcements.counts(for: user.name).all == 0
+        case .people: microblog.site.counts(now: microblog.clock.now).accounts < 2
+        case .servers: status.members.count < 3 || status.members.contains { !$0.isReachable }
+        case .backup: try await microblog.backups.last() == nil
+        }
+    }
+}
+
+struct GuideView: Sendable {
+    struct Step: Sendable {
+        var id: String
+        var title: String
+        var text: String
+        var url: String
+        /// The skip button's label for screen readers, which may read the buttons alone.
+        var skip: String
+
+        init(_ step: FirstStep, servers: Int, _ say: Language) {
+            id = step.rawValue
+            switch step {
+            case .name:
+                (title, url) = (say("Name this place"), "/admin/site")
+                text = say("A name and a sentence tell visitors where they are.")
+            case .rules:
+                (title, url) = (say("Write a few rules"), "/admin/site#rules")
+                text = say("People see them before they sign up.")
+            case .about:
+                (title, url) = (say("Tell people more"), "/admin/site#about")
+                text = say("Describe your community, and check the privacy text.")
+            case .look:
+                (title, url) = (say("Choose a colour and a logo"), AdminPage.appearance.rawValue)
+                text = say("One colour is enough. Readable light and dark themes follow from it.")
+            case .announcement:
+                (title, url) = (say("Welcome your members"), AdminPage.announcements.rawValue)
+                text = say("Members see an announcement above their timeline and in apps, until they dismiss it.")
+            case .people:
+                (title, url) = (say("Invite people"), "/admin/invitations")
+                text = say("One link is enough for everybody you know.")
+            case .servers where servers < 3:
+                (title, url) = (say("Add servers"), "/cluster")
+                text = say("With three servers, one can fail and everything keeps working.")
+            case .servers:
+                (title, url) = (say("See why a server does not answer"), "/cluster")
+                text = say("The page says what to do.")
+            case .backup:
+                (title, url) = (say("Make a backup"), "/admin/backups")
+                text = say("It brings back what was deleted by mistake.")
+            case .previews:
+                (title, url) = (say("Decide about previews of links"), "/admin/site#previews")
+                text = say("Posts can show the title and a picture of a linked page.")
+            }
+            skip = say("Skip: \(title)")
+        }
+    }
+
+    var progress: String
+    var next: Step
+    var steps: [Step]
+}
