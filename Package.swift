@@ -198,7 +198,7 @@ let web = folder(
                 "CQREncode", "Queues", "Pictures", "RichText", "Federation", "Microblog", "AccountArchives",
                 "HTTPServer",
                 "MicroblogHTTP",
-                "TupleAPI", hummingbird,
+                "TupleAPI", "SMTP", hummingbird,
                 httpTypes, nioCore, server("Mustache", "swift-mustache"),
             ]),
         module(
@@ -268,7 +268,7 @@ let programs: [Target] = [
             "Certificates", "TupleJSON", "RichText", "Federation", "Microblog", "AccountArchives", "HTTPServer",
             "TupleAPI",
             "LegacyClients", "Gateways",
-            "Blobs", "Pictures", "ObjectStorage", "OutgoingHTTP",
+            "Blobs", "Pictures", "ObjectStorage", "OutgoingHTTP", "SMTP",
             argumentParser,
             logging,
             nioCore, nioPosix,
@@ -412,7 +412,7 @@ let webTests = folder(
             "WebPagesTests",
             [
                 "TestGateway", "TestReceiver", "WebPages", "HTTPServer", "MicroblogHTTP", "Gateways", "Microblog",
-                "Federation", "Blobs", "ClusterStatus", "TupleSpace", "TupleJSON", "Localization", httpTypes,
+                "Federation", "Blobs", "ClusterStatus", "TupleSpace", "TupleJSON", "Localization", "SMTP", httpTypes,
                 "WebBasics", "Sodium",
             ]),
         tests(
@@ -500,7 +500,7 @@ let otherTests: [Target] = [
             argumentParser,
         ],
         exclude: [
-            "Adaptor/conversation.py", "Adaptor/first_design.py", "Adaptor/last_version.py",
+            "Admin/mail_server.py", "Adaptor/conversation.py", "Adaptor/first_design.py", "Adaptor/last_version.py",
             "Microblog/conversation.py", "Microblog/mastodon_arrangements.py", "Microblog/mastodon_daily.py",
             "Microblog/mastodon_functions.py", "Microblog/mastodon_py.py", "Microblog/people.py",
             "Microblog/streams.py", "Microblog/support.py", "Microblog/toot_cli.py", "Browser/journey.py",

@@ -10,6 +10,7 @@ struct UserCommand: ParsableCommand {
         subcommands: [
             UserCreateCommand.self, UserListCommand.self, UserDisableCommand.self, UserEnableCommand.self,
             UserPasswordCommand.self, UserRoleCommand.self, UserExportCommand.self, UserDeleteCommand.self,
+            OldLinksCommand.self,
         ])
 }
 

@@ -37,6 +37,20 @@ package enum BlogLimits {
     /// The different emoji below one announcement.
     package static let announcementReactions = 8
 
+    // MARK: - Mail
+
+    /// Password links, and as many links that confirm an address.
+    package static let mailedLinksPerDay = 5
+    /// For the whole site. As many requests for password links can wait, too.
+    package static let waitingMails = 1_000
+    /// The mails that were given up, and that admins still see.
+    package static let failedMails = 100
+    /// The accounts with one address that get a password link if somebody enters this address.
+    static let accountsPerReset = 10
+    static let mailQuoteLength = 5_000
+    static let mailLoginBytes = 1_000
+    static let mailAuthorityBytes = 16_384
+
     // MARK: - People and topics
 
     package static let follows = 7_500

@@ -23,6 +23,7 @@ package final class Microblog: Sendable {
     let federationMaintenance: FederationMaintenance
     package let previews: PreviewService
     private let converter: VideoConverter?
+    package let mail: MailService
     package let site: SiteService
     package let backups: BackupService
     package let restoring: RestoreService
@@ -66,6 +67,7 @@ package final class Microblog: Sendable {
         #endif
         /// Tells how remote instances reach this server. Commands have no place, and do not federate.
         package var place: @Sendable () async -> FederationPlace? = { nil }
+        package var mail = MailTransport()
         /// Receives warnings for operators: see `FailureLog`.
         package var log: @Sendable (String) -> Void = { _ in }
 
@@ -108,6 +110,8 @@ package final class Microblog: Sendable {
             VideoConverter(pictures: pictures, videos: $0)
         }
         site = SiteService(database: database, accounts: accounts, data: settings.directory)
+        mail = MailService(
+            database: database, sessions: sessions, transport: settings.mail, restored: settings.restored?.time)
         backups = BackupService(database: database, site: site, store: settings.backups)
         restoring = RestoreService(
             database: database, sessions: sessions, posts: posts, accounts: accounts, backups: backups,
@@ -132,6 +136,7 @@ package final class Microblog: Sendable {
         async let restore: Void = restoring.finishRestore()
         async let latest: Void = restoring.keepLatestState()
         async let nightly: Void = backups.run()
+        async let mails: Void = mail.run()
         async let reports: Void = moderation.pruneReports()
         async let previews: Void = previews.prune()
         async let federation: Void = federationMaintenance.run()
@@ -145,6 +150,7 @@ package final class Microblog: Sendable {
         await restore
         await latest
         await nightly
+        await mails
         await reports
         await previews
         await federation

@@ -136,6 +136,12 @@ static const unsigned char listfields_mustache[] = {
 static const unsigned char lists_mustache[] = {
 #embed "Templates/lists.mustache"
 };
+static const unsigned char mailbox_mustache[] = {
+#embed "Templates/mailbox.mustache"
+};
+static const unsigned char mailserver_mustache[] = {
+#embed "Templates/mailserver.mustache"
+};
 static const unsigned char messages_mustache[] = {
 #embed "Templates/messages.mustache"
 };
@@ -273,6 +279,8 @@ const struct web_resource web_templates[] = {
     {"list.mustache", list_mustache, sizeof list_mustache},
     {"listfields.mustache", listfields_mustache, sizeof listfields_mustache},
     {"lists.mustache", lists_mustache, sizeof lists_mustache},
+    {"mailbox.mustache", mailbox_mustache, sizeof mailbox_mustache},
+    {"mailserver.mustache", mailserver_mustache, sizeof mailserver_mustache},
     {"messages.mustache", messages_mustache, sizeof messages_mustache},
     {"moderation.mustache", moderation_mustache, sizeof moderation_mustache},
     {"moving.mustache", moving_mustache, sizeof moving_mustache},

@@ -53,6 +53,8 @@ package enum GatewayLimits {
     package static let wrongPasswordsForName = 50
     /// Accounts that are made in half an hour from one address without an invitation.
     package static let signUps = 25
+    /// Requests for a mailed password link from one address, in 30 minutes.
+    package static let passwordLinks = 10
     /// Pictures in half an hour, and also deletions. This is Mastodon's limit.
     package static let images = 30
     /// Log lines in five minutes about refused requests of one address, so that strangers cannot fill the disk.

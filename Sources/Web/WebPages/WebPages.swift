@@ -98,6 +98,7 @@ package struct WebPages: Sendable {
         addFederation(to: &routes)
         addInvitations(to: &routes)
         addAccess(to: &routes)
+        addMail(to: &routes)
         addStorage(to: &routes)
         addQueues(to: &routes)
         addBackups(to: &routes)

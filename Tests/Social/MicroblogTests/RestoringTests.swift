@@ -66,6 +66,26 @@ struct RestoringTests {
         }
     }
 
+    @Test("A removed e-mail address stays removed, a new one stays, and mails are not sent again")
+    func mailboxes() async throws {
+        try await TestMicroblog.use { test in
+            let mail = QueuedMail(name: "bob", address: "old@example.org", subject: "Hello", body: .bytes([]), time: 1)
+            for fields in [Mailbox(of: "bob", address: mail.address, language: "en").fields, mail.fields] {
+                try await test.microblog.database.commit(BlogTransaction([.write(fields, to: BlogSpaces.credentials)]))
+            }
+            let new = Mailbox(of: "alice", address: "new@example.org", language: "de")
+            try await restore(test) { later in
+                later.mailboxes = [
+                    "alice": new, "nobody": Mailbox(of: "nobody", address: "n@example.org", language: "en"),
+                ]
+            } _: { blog in
+                let (state, overview) = (try await blog.restoring.latestState(), try await blog.mail.overview())
+                #expect(state.mailboxes == ["alice": new])
+                #expect(overview.waiting.isEmpty && overview.failed.map(\.problem) == [.restored])
+            }
+        }
+    }
+
     @Test("The site keeps the id of its first cluster, however often it is restored")
     func siteID() async throws {
         try await TestMicroblog.use { test in

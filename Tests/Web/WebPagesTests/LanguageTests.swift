@@ -1,3 +1,4 @@
+import Microblog
 import HTTPServer
 import MicroblogHTTP
 import Localization

@@ -46,7 +46,9 @@ enum StarlingFile {
             "fields": .array(
                 export.profile.fields.map { ["name": .string($0.name), "value": .string($0.value)] }),
         ]
-        let optional = [("site", export.site), ("avatar", export.avatar), ("header", export.header)].compactMap {
+        let optional = [
+            ("site", export.site), ("email", export.email), ("avatar", export.avatar), ("header", export.header),
+        ].compactMap {
             name, text in
             text.map { JSON.Member(name, .string($0)) }
         }

@@ -180,6 +180,8 @@ extension AccountService {
         for arity in 3...4 {
             try await database.takeAll(Invitation.template(arity, host: name), BlogSpaces.invitations)
         }
+        try await MailQueue(database: database).forget(name)
+        try await OldLinks(database: database).forget(name)
         try await hideReporter(name)
         try await database.takeAll(ModerationService.assignments(to: name), BlogSpaces.reports)
         // Delete the log of the user's sign-ins. Entries about moderation stay as long as all others.

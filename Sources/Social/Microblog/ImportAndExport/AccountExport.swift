@@ -60,6 +60,8 @@ package struct AccountExport: Equatable, Sendable {
     /// domain belong to its users.
     package var site: String?
     package var profile = Profile()
+    /// The confirmed address. An import ignores it, because it must be confirmed again.
+    package var email: String?
     /// The avatar and header, by their paths within an archive.
     package var avatar: String?
     package var header: String?

@@ -16,6 +16,7 @@ extension Microblog {
         try await database.catchUp(.linearizable)
         export.posts = try await ownPosts(of: user.name)
         export.personal = personalExport(of: user.name)
+        export.email = try await mail.addresses.confirmed(of: user.name)?.address
         index.read { state in
             guard let person = state.person(user.name) else { return }
             let canRead = state.canRead(user.name)

@@ -74,6 +74,7 @@ extension Microblog {
                 plan.ids[name] = id
             }
         }
+        try await oldLinks.record(export, plan.ids, of: user)
         for post in export.scheduled {
             let outcome = try await attempt("Scheduled posts") {
                 try await schedule(post, plan.ids, of: known, from: archive, as: user)

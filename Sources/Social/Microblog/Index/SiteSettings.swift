@@ -14,6 +14,8 @@ struct SiteSettings: Sendable {
     private(set) var addresses: [UInt64: ServedAddress] = [:]
     /// The cluster's secret for signatures; nil until it is first needed.
     private(set) var secret: [UInt8]?
+    /// The id of the `MailSettings`; nil if the site sends no mail.
+    private(set) var mail: UInt64?
 
     /// Applies a tuple of the settings, and ignores those of other kinds. Removing a tuple that a newer one has replaced changes nothing.
     mutating func change(_ fields: [Value], _ id: UInt64, isPresent: Bool) {
@@ -27,6 +29,8 @@ struct SiteSettings: Sendable {
             if isPresent { origin = (id, new) } else if origin?.id == id { origin = nil }
         } else if let address = ServedAddress(fields) {
             addresses[id] = isPresent ? address : nil
+        } else if fields.count == 2, fields[0].text == "mail" {
+            if isPresent { mail = id } else if mail == id { mail = nil }
         } else if fields.count == 2, fields[0].text == "secret", let bytes = fields[1].bytes {
             if isPresent { secret = bytes } else if secret == bytes { secret = nil }
         }

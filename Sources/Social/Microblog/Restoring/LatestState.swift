@@ -32,6 +32,7 @@ struct LatestState: Equatable, Sendable {
     var rules: [HostRule] = []
     /// The remote actors whom these blocks and rules name.
     var actors: [RemotePerson] = []
+    var mailboxes: [AccountName: Mailbox] = [:]
 
     /// Finds the tuples for `passwords`.
     static let passwordTemplate = Template([.any, .literal(.string("scrypt"))] + Array(repeating: .any, count: 5))
@@ -64,6 +65,7 @@ struct LatestState: Equatable, Sendable {
         for fields in blocks { add([.string("block")] + fields) }
         for rule in rules { add([.string("rule")] + rule.fields) }
         for actor in actors { add([.string("actor")] + actor.fields) }
+        for mailbox in mailboxes.values { add(mailbox.fields) }
         if let lastBackup { add(lastBackup.fields) }
         if access != .open { add(access.fields) }
         var last: UInt64 = 0
@@ -131,6 +133,7 @@ struct LatestState: Equatable, Sendable {
         case ("block", 4): blocks.append(Array(fields[1...]))
         case ("rule", 4): if let rule = HostRule(Array(fields[1...])) { rules.append(rule) }
         case ("actor", 4): if let actor = RemotePerson(Array(fields[1...])) { actors.append(actor) }
+        case ("mailbox", 4): if let mailbox = Mailbox(fields) { mailboxes[mailbox.name] = mailbox }
         case ("backup", 2): lastBackup = Backup(fields)
         case ("access", 2): access = SiteAccess(fields) ?? .closed
         case ("posts", 2):

@@ -83,6 +83,7 @@ extension RestoreService {
         try await addBlocks(to: &latest)
         latest.reasons = try await database.suspensionReasons()
         latest.tokens = Set(try await admin.allTokens(consistency: .local).map(\.digest))
+        latest.mailboxes = try await MailQueue(database: database).mailboxes()
         latest.lastBackup = try await backups.site.lastBackup()
         return latest
     }

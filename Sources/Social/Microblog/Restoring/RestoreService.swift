@@ -31,6 +31,7 @@ package struct RestoreService: BlogService {
         guard known?.restored != restored.time else { return }
         // Do this first, before people add new ones.
         let tokens = try await tokensOfBackup(restored)
+        try await MailQueue(database: database).dropMails(ofBackupRestoredAt: restored.time)
         // The index of a large site takes some minutes, and does not tell when it is complete.
         while !index.isComplete { try await Task.sleep(for: .milliseconds(200)) }
         if let later = laterState(of: restored) {
@@ -42,6 +43,7 @@ package struct RestoreService: BlogService {
                 if let last = later.lastBackup, last.time > now.lastBackup?.time ?? 0 {
                     try await backups.site.remember(last)
                 }
+                try await MailQueue(database: database).restoreMailboxes(of: later, beside: now)
                 try await reopenSessions(of: later, beside: now, restoredAt: restored.time)
                 try await repeatBlocks(of: later, beside: now)
                 let renewed = try await passwordsSince(min(restored.time, later.time + 1))

@@ -20,6 +20,7 @@ extension SessionService {
             BlogTransaction(
                 for: user, atLeast: .admin,
                 [
+                    PasswordResets.endLink(of: account.name),
                     .takeIfAny(space: BlogSpaces.credentials, .init(Self.passwordLink(of: account.name))),
                     .write(
                         ["choose", code.digest.text, account.name.text, user.name.text].map { .string($0) },
@@ -40,8 +41,8 @@ extension SessionService {
             consistency: .linearizable)
         guard let fields = found.tuple?.tuple.fields, let name = fields[2].name, let host = fields[3].name,
             let account = try await database.currentAccount(name), let admin = try await database.currentAccount(host),
-            // A former admin must not get into other accounts by old links.
-            admin.role == .admin, admin.standing == .active
+            // A former admin must not get into other accounts by old links. A mailed link names its owner as its maker.
+            admin.role == .admin || host == name, admin.standing == .active
         else { throw Self.usedLink }
         return account
     }

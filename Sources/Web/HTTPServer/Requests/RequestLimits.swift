@@ -14,7 +14,7 @@ package final class RequestLimits: Sendable {
         case program, stranger
         /// Wrong passwords: for one name from one place, for one name, from one place.
         case wrong, wrongForName, wrongFromAddress
-        case signUp, delete, image
+        case signUp, passwordLink, delete, image
         /// Searches on the page.
         case search
         /// Activities of other instances: of one that a follow links to this site, and of a stranger. Refused
@@ -36,6 +36,7 @@ package final class RequestLimits: Sendable {
             case .wrongForName: (GatewayLimits.wrongPasswordsForName, 3_600)
             case .wrongFromAddress: (GatewayLimits.wrongPasswordsFromAddress, 300)
             case .signUp: (GatewayLimits.signUps, 1_800)
+            case .passwordLink: (GatewayLimits.passwordLinks, 1_800)
             case .delete, .image: (GatewayLimits.images, 1_800)
             case .activity: (GatewayLimits.activities, 300)
             case .strangeActivity: (GatewayLimits.strangeActivities, 86_400)

@@ -12,7 +12,7 @@ package enum About {
     package static func privacy(_ say: Language = About.english) -> [String] {
         [
             say(
-                "This server stores your user name, your profile, your posts and pictures, who you follow, mute and block, and what you like and bookmark. It stores only a hash of your password, and no e-mail address."
+                "This server stores your user name, your profile, your posts and pictures, who you follow, mute and block, and what you like and bookmark. It stores only a hash of your password, and an e-mail address only if you add one."
             ),
             say(
                 "Everybody can see your profile, who you follow, and your public posts. You choose who can read each post. The people who run the servers can read everything."

@@ -6,6 +6,7 @@ enum SettingsPage: String, CaseIterable {
     case profile = "/account"
     case account = "/account/password"
     case devices = "/account/devices"
+    case email = "/account/email"
     case preferences = "/account/preferences"
     case filters = "/account/filters"
     /// Muted and blocked people.
@@ -20,6 +21,7 @@ enum SettingsPage: String, CaseIterable {
         case .profile: say("Profile")
         case .account: say("Account")
         case .devices: say("Devices")
+        case .email: say("E-mail")
         case .preferences: say("Preferences")
         case .filters: say("Filters")
         case .hidden: say("Muted and blocked")
@@ -44,7 +46,8 @@ extension WebPages {
     ) async -> (frame: Frame, head: SettingsHead) {
         let say = viewer.say
         let pages = SettingsPage.allCases.filter { $0 != .moving || viewer.isFederated || $0 == page }
-        let tabs = pages.map {
+        let hasMail = await offersMailbox(to: viewer)
+        let tabs = pages.filter { $0 != .email || hasMail || $0 == page }.map {
             PageTab(url: $0.rawValue, label: $0.label(say), isCurrent: $0 == page)
         }
         return (

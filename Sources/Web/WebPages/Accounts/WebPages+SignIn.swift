@@ -94,7 +94,8 @@ extension WebPages {
             let link =
                 contact.url.map { PostView.anchor($0, "", MessageHTML.escape(contact.text)) } ?? withLinks(contact.text)
             let request = PostView.filled(say("Ask for a new one: \(PostView.hole)"), link)
-            let html = ([request] + howToAsk(say).map(MessageHTML.escape)).joined(separator: "<br>")
+            let html = (linkToPasswordMail(say) + [request] + howToAsk(say).map(MessageHTML.escape)).joined(
+                separator: "<br>")
             form.help = .init(question: say("Forgot your password?"), html: html)
         }
         return form

@@ -44,6 +44,8 @@ enum ActivityWords {
         case "password link": return say("\(who) created a password link for \(about)")
         case "account" where who == about: return say("\(who) deleted their account")
         case "delete account": return say("\(who) deleted the account of \(about)")
+        case "mail address": return say("\(who) changed the e-mail address of \(about)")
+        case "old links": return say("\(who) changed which old links lead to posts by \(about)")
         case "export data": return say("\(who) downloaded the data of \(about)")
         case "account": return say("\(who) changed the account of \(about): \(detail)")
         // Earlier versions recorded the report instead of the person.
@@ -74,6 +76,9 @@ enum ActivityWords {
         case "federation": return aboutFederation(record.detail, who, about, say)
         case "backup": return say("\(who) made a backup")
         case "restore the site": return say("\(who) restored a backup")
+        case "mail" where record.detail == "test": return say("\(who) sent a test mail")
+        case "mail" where record.detail == "clear": return say("\(who) cleared the mails that were given up")
+        case "mail": return say("\(who) changed the mail server")
         case "backup plan": return say("\(who) changed when backups are made")
         case "backup download": return say("\(who) downloaded the backup \(about)")
         case "cluster-lead": return say("\(who) made \(about) the leader")

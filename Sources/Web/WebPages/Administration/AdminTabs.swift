@@ -16,6 +16,7 @@ enum AdminPage: String, CaseIterable {
     case federation = "/admin/federation"
     case relays = "/admin/relays"
     case emoji = "/admin/emoji"
+    case mail = "/admin/mail"
     case storage = "/admin/storage"
     case queues = "/admin/queues"
     case backups = "/admin/backups"
@@ -35,6 +36,7 @@ enum AdminPage: String, CaseIterable {
         case .federation: say("Federation")
         case .relays: say("Relays")
         case .emoji: say("Emoji")
+        case .mail: say("E-mail")
         case .storage: say("Storage")
         case .queues: say("Queues")
         case .backups: say("Backups")

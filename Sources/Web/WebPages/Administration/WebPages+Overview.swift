@@ -59,6 +59,7 @@ extension WebPages {
             .init(AdminPage.storage.rawValue, say("Storage"), storage.text, isWarning: storage.isLow),
             .init(AdminPage.backups.rawValue, say("Last backup"), last, isWarning: age.isOld),
         ]
+        lines.insert(contentsOf: try await mailWarnings(say), at: 0)
         if undone > 0 {
             let path = AdminPage.backups.rawValue + "#undone"
             lines.insert(.init(path, say("What the restore undid"), say.number(undone), isWarning: true), at: 0)

@@ -1,3 +1,4 @@
+import Microblog
 import Localization
 import MicroblogHTTP
 import TupleJSON

@@ -13,6 +13,7 @@ extension WebPages {
     func addThreads(to routes: inout Routes) {
         routes.on(.get, "/@:user/:id") { try await thread($0) }
         routes.on(.get, "/posts/:id") { try await thread($0) }
+        addOldLinks(to: &routes)
         addEditing(to: &routes)
         onPage(&routes, "/posts/:id/report", needs: .user) { context, viewer, user in
             show(await reportForm(try await reported(context, user), viewer, back: Self.formerPage(context)))
@@ -44,7 +45,9 @@ extension WebPages {
         let (before, since) = (postID("before"), postID("since"))
         let viewer = try await viewer(context)
         let (reader, say) = (viewer.user?.name, viewer.say)
+        if let moved = try await redirect(fromOldLink: context, viewer) { return moved }
         var status = try await readable(try Self.postID(context), for: viewer)
+        try checkAuthor(of: status, context)
         let path = Self.path(of: status)
         if let moved = Self.moved(to: path, context) { return moved }
         if before == nil, since == nil { status = try await complete(status, for: viewer) }

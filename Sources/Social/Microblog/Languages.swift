@@ -1,6 +1,6 @@
-import HTTPServer
 import Localization
 import TupleJSON
+import WebResources
 
 /// The languages of texts for people. Each has a file in `Sources/Social/WebResources/Languages`, which maps the English texts to their translations.
 package enum Languages {
@@ -39,7 +39,9 @@ package enum Languages {
 
     /// Reads an object that has a text for each English one, or an object with a text for each plural form.
     package static func texts(_ code: String) -> [String: Language.Forms] {
-        guard case .object(let members)? = try? JSONParser.parse(Resource.bytes("\(code).json")) else {
+        let file = web_resource("\(code).json")?.pointee
+        let bytes = Array(UnsafeBufferPointer(start: file?.bytes, count: file?.count ?? 0))
+        guard case .object(let members)? = try? JSONParser.parse(bytes) else {
             preconditionFailure("\(code).json is no JSON object")
         }
         return Dictionary(

@@ -1,0 +1,97 @@
+import Localization
+import SMTP
+import Sodium
+import TupleSpace
+
+/// The site's mail server and sender. Kept as `("mail", map)` in the settings.
+package struct MailSettings: Equatable, Sendable {
+    package var server = SMTPServer()
+    package var sender = ""
+
+    static let template = Template([.literal(.string("mail")), .type(.map)])
+
+    package init() {}
+
+    init(_ fields: [Value], _ seal: MailSeal) {
+        let entries = fields[1].entries ?? []
+        sender = entries["sender"]?.text ?? ""
+        server.host = entries["host"]?.text ?? ""
+        server.port = entries["port"]?.int ?? server.port
+        server.security = entries["security"]?.text.flatMap(SMTPServer.Security.init) ?? .startTLS
+        server.user = entries["user"]?.text ?? ""
+        server.password = seal.open(entries["password"]) ?? ""
+        server.authority = entries["authority"]?.text ?? ""
+    }
+
+    func fields(_ seal: MailSeal) -> [Value] {
+        let entries: KeyValuePairs<String, Value?> = [
+            "sender": .string(sender), "host": .string(server.host), "port": .int(Int64(server.port)),
+            "security": .string(server.security.rawValue), "user": .string(server.user),
+            "password": seal.close(server.password), "authority": .string(server.authority),
+        ]
+        return [.string("mail"), .map(entries)]
+    }
+
+    /// Takes the former password if none was entered, but only for the same server. Otherwise an admin could have it sent to another one.
+    mutating func keepPassword(of former: MailSettings?) {
+        guard server.password.isEmpty, let former else { return }
+        var kept = server
+        kept.password = former.server.password
+        if kept == former.server { server = kept }
+    }
+
+    func check() throws(BlogError) {
+        guard server.urlHost != nil, (1...65_535).contains(server.port) else {
+            throw BlogError(
+                .invalid, "The mail server needs a name such as smtp.example.org, and a port from 1 to 65535.")
+        }
+        _ = try MailAddress(entered: sender)
+        guard server.user.isEmpty || server.security != .unencrypted else {
+            throw BlogError(.invalid, "A password is never sent without encryption. Choose STARTTLS or TLS.")
+        }
+        let limit = BlogLimits.mailLoginBytes
+        guard server.user.isEmpty == server.password.isEmpty,
+            [server.user, server.password].allSatisfy({ $0.utf8.count <= limit && $0.utf8.allSatisfy { $0 >= 32 } })
+        else {
+            throw BlogError(
+                .invalid,
+                "Enter both the user name and the password for this mail server, or neither. Each is one line of at most \(limit) bytes."
+            )
+        }
+        let text = server.authority
+        let isCertificate = text.contains("-----BEGIN CERTIFICATE-----") && !text.contains("PRIVATE KEY")
+        guard text.isEmpty || isCertificate, text.utf8.count <= BlogLimits.mailAuthorityBytes else {
+            throw BlogError(
+                .invalid,
+                "The authority must be a certificate in PEM format, without a key, of at most \(BlogLimits.mailAuthorityBytes) bytes."
+            )
+        }
+    }
+}
+
+/// Encrypts the mail server's password and the texts of mails, so that tools which print tuples do not show them.
+struct MailSeal {
+    private let key: [UInt8]
+
+    init(_ database: BlogDatabase) async throws {
+        key = SHA256.authenticationCode(of: Array("starling mail 1".utf8), key: try await database.clusterSecret())
+    }
+
+    func close(_ text: String) -> Value { .bytes(SecretBox.seal(Array(text.utf8), key: key)) }
+
+    func open(_ value: Value?) -> String? {
+        value?.bytes.flatMap { SecretBox.open($0, key: key) }.map { String(decoding: $0, as: UTF8.self) }
+    }
+}
+
+extension MailAddress {
+    init(entered text: String) throws(BlogError) {
+        guard let address = MailAddress(text.trimmed) else {
+            throw BlogError(
+                .invalid,
+                "Enter one e-mail address such as ann@example.org, without a name, spaces or accents, and with at most \(MailAddress.maximumLength) characters."
+            )
+        }
+        self = address
+    }
+}

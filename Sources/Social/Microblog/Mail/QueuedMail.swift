@@ -1,0 +1,86 @@
+import Localization
+import SMTP
+import TupleSpace
+
+/// A mail that waits, or was given up. Kept as `("mail" or "failed mail", name, number, map)` in the credentials.
+package struct QueuedMail: Equatable, Sendable {
+    /// The account for which the mail is.
+    package var name: AccountName
+    var number = UInt64.random(in: 0...UInt64(Int64.max))
+    var address: String
+    package var subject: String
+    /// The text, sealed by `MailSeal`; nil if the mail was given up.
+    var body: Value?
+    /// When the mail was queued, in milliseconds since 1970.
+    package var time: UInt64
+    /// An admin waits for the result, so there is only one attempt.
+    var isTest = false
+    package var attempts = 0
+    /// The time of the next attempt, unless the settings change before.
+    var due: UInt64 = 0
+    /// The id of the settings with which the last attempt failed.
+    var settings: UInt64 = 0
+    package var problem: MailProblem?
+
+    static func waiting(_ number: UInt64? = nil) -> Template { template("mail", number) }
+    static func failed(_ number: UInt64? = nil) -> Template { template("failed mail", number) }
+
+    private static func template(_ kind: String, _ number: UInt64?) -> Template {
+        Template([.literal(.string(kind)), .any, number.map { .literal(.id($0)) } ?? .any, .any])
+    }
+
+    var fields: [Value] {
+        let entries: KeyValuePairs<String, Value?> = [
+            "address": .string(address), "subject": .string(subject), "body": body, "time": .id(time),
+            "test": .bool(isTest), "attempts": .int(Int64(attempts)), "due": .id(due), "settings": .id(settings),
+            "cause": problem.map { .string($0.cause) }, "detail": problem.map { .string($0.detail) },
+        ]
+        return [.string(body == nil ? "failed mail" : "mail"), .name(name), .id(number), .map(entries)]
+    }
+}
+
+extension QueuedMail {
+    init?(_ fields: [Value]) {
+        guard let name = fields[1].name, let number = fields[2].id, let entries = fields[3].entries else { return nil }
+        self.init(
+            name: name, number: number, address: entries["address"]?.text ?? "",
+            subject: entries["subject"]?.text ?? "",
+            body: entries["body"], time: entries["time"]?.id ?? 0)
+        isTest = entries["test"] == .bool(true)
+        attempts = entries["attempts"]?.int ?? 0
+        due = entries["due"]?.id ?? 0
+        settings = entries["settings"]?.id ?? 0
+        problem = entries["cause"]?.text.map { MailProblem(cause: $0, detail: entries["detail"]?.text ?? "") }
+    }
+}
+
+/// Why a mail was not sent.
+package struct MailProblem: Equatable, Sendable {
+    /// An `SMTPFailure.Cause`, or one of those below.
+    var cause: String
+    var detail = ""
+
+    static let queueFull = MailProblem(cause: "queue-full")
+    static let turnedOff = MailProblem(cause: "turned-off")
+    static let restored = MailProblem(cause: "restored")
+
+    /// The problem and its remedy, with the mail server's own words.
+    package var phrase: Phrase { detail.isEmpty ? advice : "\(advice) (\(detail))" }
+
+    /// The same for logs, which must not contain addresses.
+    var error: BlogError { BlogError(.outOfOrder, advice) }
+
+    private var advice: Phrase {
+        switch SMTPFailure.Cause(rawValue: cause) {
+        case .noLibrary: Phrase("A server of this site lacks libcurl. Install the package libcurl4 on all of them.")
+        case .connection: Phrase("The mail server does not answer. Check its name, its port and the firewall.")
+        case .encryption: Phrase("The mail server does not offer this encryption at this port.")
+        case .certificate: Phrase("The mail server’s certificate is not trusted. Check its name, or add its authority.")
+        case .login: Phrase("The mail server needs another user name or password.")
+        case nil where self == .queueFull: Phrase("Too many mails are waiting. Try again later.")
+        case nil where self == .turnedOff: Phrase("This site sends no e-mail.")
+        case nil where self == .restored: Phrase("This mail was in a restored backup, and may have been sent before.")
+        case .refused, .other, nil: Phrase("The mail server has not accepted the mail.")
+        }
+    }
+}

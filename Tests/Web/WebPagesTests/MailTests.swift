@@ -1,0 +1,166 @@
+import HTTPServer
+import Localization
+import SMTP
+import Synchronization
+import Testing
+import TupleSpace
+
+@testable import Microblog
+@testable import TestGateway
+
+@Suite("E-mail")
+struct MailTests {
+    private let password = ("password", TestBrowser.password)
+
+    @Test("An address needs the password, and a link that only its own user can use")
+    func confirmation() async throws {
+        try await MailingSite.use { site in
+            let address = ("address", "bob@example.org")
+            try await site.send("/account/email", [address, ("password", "wrong")], as: site.bob)
+            #expect(try await site.mails().isEmpty)
+            try await site.send("/account/email", [address, password], as: site.bob)
+            let code = try await site.code()
+            #expect(try await site.bob.get("/account/email/confirm?code=\(code)").body.contains("bob@example.org"))
+            #expect(try await site.send("/account/email/confirm", [("code", code)], as: site.ada).status == 422)
+            try await site.askForLink("bob")
+            #expect(try await site.mails().isEmpty)
+            try await site.send("/account/email/confirm", [("code", code)], as: site.bob)
+            #expect(try await site.bob.get("/account/email").body.contains("Your confirmed address"))
+            #expect(try await site.bob.get("/account/data").body.contains("bob@example.org"))
+            try await site.send("/account/delete", [password], as: site.bob)
+            #expect(try await site.queue.count(.strings(nil, "bob", nil, nil)) == 0)
+        }
+    }
+
+    @Test("A password link works once, has the configured address, and reveals no account")
+    func reset() async throws {
+        try await MailingSite.use { site in
+            try await site.addAddress(of: site.bob)
+            #expect(try await site.visitor.get("/login").body.contains("/forgot-password"))
+            for name in ["nobody", "ada", "nobody@example.org", " Bob@Example.org "] {
+                #expect(try await site.askForLink(name).headers["location"] == "/forgot-password?sent=yes")
+            }
+            let first = try await site.code()
+            try await site.askForLink("@Bob")
+            let second = try await site.code()
+            for (code, status) in [(first, 403), (second, 303), (second, 403)] {
+                #expect(try await site.choosePassword(by: code) == status)
+            }
+            #expect(try await site.bob.get("/account").status == 303)
+        }
+    }
+
+    @Test("Requests for links are limited for each account and each network address")
+    func limits() async throws {
+        try await MailingSite.use { site in
+            try await site.addAddress(of: site.bob)
+            for _ in 0..<GatewayLimits.passwordLinks { #expect(try await site.askForLink("bob").status == 303) }
+            #expect(try await site.askForLink("nobody").status == 429)
+            #expect(try await site.mails().count == BlogLimits.mailedLinksPerDay)
+        }
+    }
+
+    @Test("A removed address is told so, and its link ends")
+    func removal() async throws {
+        try await MailingSite.use { site in
+            try await site.addAddress(of: site.bob)
+            try await site.askForLink("bob")
+            let code = try await site.code()
+            try await site.send("/account/email/remove", [password], as: site.bob)
+            #expect(try await site.mails().first?.contains("no longer uses this address") == true)
+            #expect(try await site.choosePassword(by: code) == 403)
+        }
+    }
+
+    @Test("Only admins set the server, and its password is neither shown nor sent to another one")
+    func serverPassword() async throws {
+        try await MailingSite.use { site in
+            #expect(try await site.send("/admin/mail", MailingSite.settings, as: site.bob).status == 403)
+            let kept = Array(MailingSite.settings.dropLast())
+            #expect(try await site.send("/admin/mail", kept, as: site.ada).status < 400)
+            #expect(try await site.send("/admin/mail", kept + [("host", "other.example")], as: site.ada).status == 422)
+            for wrong in [("security", "none"), ("host", "a.example/x"), ("port", "0"), ("authority", "x")] {
+                let reply = try await site.send("/admin/mail", MailingSite.settings + [wrong], as: site.ada)
+                #expect(reply.status == 422 && !reply.body.contains("postman"))
+            }
+            for path in ["/admin/mail", "/admin/log"] {
+                #expect(try await !site.ada.get(path).body.contains("postman"))
+            }
+            let stored = try #require(try await site.queue.storedSettings())
+            #expect(!"\(stored.tuple.fields)".contains("postman"))
+            try await site.send("/admin/mail/off", as: site.ada)
+            #expect(try await !site.visitor.get("/login").body.contains("/forgot-password"))
+            #expect(try await !site.bob.get("/account").body.contains("/account/email"))
+        }
+    }
+
+    @Test("A mail is tried again, and admins see one that was given up")
+    func retries() async throws {
+        try await MailingSite.use { site in
+            try await site.addAddress(of: site.bob)
+            for (failures, mails) in [(2, 1), (3, 0)] {
+                site.outbox.failures.withLock {
+                    $0 = Array(repeating: SMTPFailure(.other, "451 <later>"), count: failures)
+                }
+                try await site.askForLink("bob")
+                #expect(try await site.mails().count == mails)
+                #expect(try await site.ada.get("/admin").body.contains("Unsent mails") == (mails == 0))
+            }
+            #expect(try await site.ada.get("/admin/mail").body.contains("451 &lt;later&gt;"))
+            try await site.send("/admin/mail/clear", as: site.ada)
+            #expect(try await !site.ada.get("/admin").body.contains("Unsent mails"))
+        }
+    }
+
+    @Test("Moderators get one mail an hour about reports, and then hear of the later ones")
+    func reports() async throws {
+        try await MailingSite.use { site in
+            for user in [site.ada, site.bob] { try await site.addAddress(of: user) }
+            try await site.send(
+                "/users/ada/report", [("category", "spam"), ("comment", "private words")], as: site.bob)
+            try await eventually("a mail is sent") { site.outbox.mails.withLock { !$0.isEmpty } }
+            let mails = try await site.mails()
+            #expect(mails.count == 1 && mails.allSatisfy { $0.contains("To: <ada@") && !$0.contains("private words") })
+            try await site.send("/users/bob/report", [("category", "spam")], as: site.ada)
+            let database = site.queue.database
+            let following = Task { await database.index.follow(database.store) }
+            defer { following.cancel() }
+            try await eventually("both are known") { database.index.read { $0.openReports.count } == 2 }
+            for expected in [0, 1, 0] {
+                var reports = ReportMails(database: database)
+                try await reports.announce()
+                #expect(try await site.mails().count == expected)
+                // An hour passes.
+                try await database.takeAll(.strings("mail quota", nil, nil, nil), BlogSpaces.credentials)
+            }
+        }
+    }
+
+    @Test("Mails are in the recipient's language")
+    func language() async throws {
+        try await MailingSite.use { site in
+            try await site.addAddress(of: site.bob)
+            try await site.send("/account/email/options", [("language", "de")], as: site.bob)
+            try await site.askForLink("bob")
+            #expect(try await site.mails().first?.contains("Hallo @bob") == true)
+        }
+    }
+
+    @Test("Nobody's text becomes a header")
+    func headers() async throws {
+        let text = "x\r\nBcc: eve@example.org"
+        for address in ["a@example.org\r\nBcc: e", "a@b, c@d", "A <a@b>", "a b@c", "a@", "ä@b", "=?x?=@b"] {
+            #expect(MailAddress(address) == nil)
+        }
+        let address = try #require(MailAddress("o'neil+club@example.org"))
+        let subject = text + String(repeating: "日本語", count: 30)
+        let message = MailMessage(from: address, to: address, subject: subject, body: subject, id: 1, seconds: 1).text
+        #expect(!message.contains("Bcc") && message.split(separator: "\r\n").allSatisfy { $0.utf8.count <= 76 })
+        try await MailingSite.use { site in
+            try await site.addAddress(of: site.bob)
+            await site.queue.database.mail(to: "bob", subject: "About \(text)", ["A warning."], quoting: text)
+            let mail = try await site.mails().joined()
+            #expect(mail.contains("Subject: blog.example\r\n") && mail.contains("> Bcc: eve"))
+        }
+    }
+}
