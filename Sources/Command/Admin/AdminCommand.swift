@@ -20,7 +20,7 @@ struct AdminCommand: ParsableCommand {
             """,
         subcommands: [
             UserCommand.self, SiteCommand.self, FederationCommand.self, TopicRightsCommand.self, InviteCommand.self,
-            SignUpCommand.self, AccessCommand.self,
+            SignUpCommand.self, AppealCommand.self, AccessCommand.self,
             AnnouncementCommand.self, MailCommand.self, UsageCommand.self, AuditCommand.self,
             TokenCommand.self,
             PolicyCommand.self,

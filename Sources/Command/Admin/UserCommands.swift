@@ -9,6 +9,9 @@ struct UserCommand: ParsableCommand {
         commandName: "user", abstract: "Create, suspend and delete accounts, and change their passwords and roles.",
         subcommands: [
             UserCreateCommand.self, UserListCommand.self, UserDisableCommand.self, UserEnableCommand.self,
+            UserWarnCommand.self, UserLimitCommand.self, UserUnlimitCommand.self, UserNoteCommand.self,
+            UserHistoryCommand.self,
+            UserPendingCommand.self, UserApproveCommand.self, UserRejectCommand.self,
             UserPasswordCommand.self, UserRoleCommand.self, UserExportCommand.self, UserDeleteCommand.self,
             OldLinksCommand.self,
         ])
@@ -57,12 +60,17 @@ struct UserDisableCommand: AsyncParsableCommand {
         abstract: "Suspend accounts: all their sessions and tokens end at once.",
         discussion: """
               starling admin user disable mallory
+              starling admin user disable bob --days 7 --rule 2 --reason 'Insults, again.'
               starling admin user disable $(cat spam.txt)
             """)
 
     @OptionGroup var change: AccountChange
 
-    func run() async throws { try await change.set(.suspended, "is suspended") }
+    @OptionGroup var explanation: ExplanationOptions
+    @Option(help: ExplanationOptions.daysHelp)
+    var days: Int?
+
+    func run() async throws { try await change.decide(explanation.measure(.suspension, days: days), "is suspended") }
 }
 
 struct UserEnableCommand: AsyncParsableCommand {
@@ -295,10 +303,11 @@ extension SignUpRule: ExpressibleByArgument {}
 
 struct SignUpCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "sign-up", abstract: "Set who may sign up: open (everybody), invitation, or closed (nobody).",
+        commandName: "sign-up",
+        abstract: "Set who may sign up: open (everybody), approval, invitation, or closed (nobody).",
         discussion: "  starling admin sign-up open")
 
-    @Argument(help: "open, invitation or closed.")
+    @Argument(help: "open, approval (a moderator approves each account), invitation or closed.")
     var rule: SignUpRule
     @OptionGroup var connection: ConnectionOptions
 
@@ -307,7 +316,8 @@ struct SignUpCommand: AsyncParsableCommand {
             try await microblog.accounts.setSignUp(rule, by: operatorName)
             try await OperatorStore.warnOfFirstAccount(microblog)
         }
-        Terminal.line("sign-up is \(rule == .invitation ? "by invitation" : rule.rawValue) now")
+        Terminal.line(
+            "sign-up is \([.invitation, .approval].contains(rule) ? "by \(rule.rawValue)" : rule.rawValue) now")
     }
 }
 

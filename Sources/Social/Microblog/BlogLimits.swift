@@ -88,7 +88,25 @@ package enum BlogLimits {
     static let reportedPictureBytes = 1 << 30
     /// The earlier reports that a new one replaces. One transaction must hold them all.
     static let joinedReports = 8
+    /// The characters of a moderator's message: a warning, a reason, or the answer to an appeal.
     package static let suspensionReasonLength = 500
+    package static let resolvedReportDays = 90
+    /// The longest limit or suspension that ends by itself.
+    package static let decisionDays = 365
+    /// The finished decisions that are kept about one account.
+    package static let decisionsPerAccount = 100
+    /// The Unicode scalars of a deleted post that its author is shown.
+    static let deletedExcerptLength = 200
+    /// The days to appeal a warning or the deletion of a post.
+    package static let appealDays = 20
+    package static let appealLength = 2_000
+    /// The moderators' notes about one account.
+    package static let moderatorNotes = 100
+    package static let moderatorNoteLength = 2_000
+    /// The sign-ups that wait for approval.
+    package static let applicants = 200
+    package static let applicantDays = 30
+    package static let signUpReasonLength = 500
     /// The actions that a restore undid, of all people together.
     package static let undoneActions = 1_000
     /// The deleted posts of one person that admins delete again by one button.

@@ -21,6 +21,7 @@ package final class Microblog: Sendable {
     package let outbox: OutboxService
     package let federationAdmin: FederationAdmin
     let federationMaintenance: FederationMaintenance
+    package let decisions: DecisionService
     package let previews: PreviewService
     private let converter: VideoConverter?
     package let mail: MailService
@@ -105,6 +106,7 @@ package final class Microblog: Sendable {
             database: database, accounts: accounts, federation: federation, outbox: outbox)
         federationMaintenance = FederationMaintenance(
             database: database, federation: federation, federationAdmin: federationAdmin)
+        decisions = DecisionService(database: database, moderation: moderation, federationAdmin: federationAdmin)
         previews = PreviewService(database: database, pictures: pictures, turns: importTurns)
         converter = settings.videos.map {
             VideoConverter(pictures: pictures, videos: $0)
@@ -133,7 +135,11 @@ package final class Microblog: Sendable {
         async let oldPosts: Void = AutoDeletionWorker(
             database: database, posts: posts, restored: restoring.restored?.time
         ).run()
-        async let restore: Void = restoring.finishRestore()
+        async let restore: Void = {
+            await restoring.finishRestore()
+            // A suspension in the backup may have been extended since, so none ends before the restore has finished.
+            await decisions.run()
+        }()
         async let latest: Void = restoring.keepLatestState()
         async let nightly: Void = backups.run()
         async let mails: Void = mail.run()

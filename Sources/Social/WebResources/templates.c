@@ -64,6 +64,12 @@ static const unsigned char conversation_mustache[] = {
 static const unsigned char data_mustache[] = {
 #embed "Templates/data.mustache"
 };
+static const unsigned char decision_mustache[] = {
+#embed "Templates/decision.mustache"
+};
+static const unsigned char decisions_mustache[] = {
+#embed "Templates/decisions.mustache"
+};
 static const unsigned char devices_mustache[] = {
 #embed "Templates/devices.mustache"
 };
@@ -141,6 +147,9 @@ static const unsigned char mailbox_mustache[] = {
 };
 static const unsigned char mailserver_mustache[] = {
 #embed "Templates/mailserver.mustache"
+};
+static const unsigned char measures_mustache[] = {
+#embed "Templates/measures.mustache"
 };
 static const unsigned char messages_mustache[] = {
 #embed "Templates/messages.mustache"
@@ -255,6 +264,8 @@ const struct web_resource web_templates[] = {
     {"compose.mustache", compose_mustache, sizeof compose_mustache},
     {"conversation.mustache", conversation_mustache, sizeof conversation_mustache},
     {"data.mustache", data_mustache, sizeof data_mustache},
+    {"decision.mustache", decision_mustache, sizeof decision_mustache},
+    {"decisions.mustache", decisions_mustache, sizeof decisions_mustache},
     {"devices.mustache", devices_mustache, sizeof devices_mustache},
     {"adminannouncements.mustache", adminannouncements_mustache, sizeof adminannouncements_mustache},
     {"announcement.mustache", announcement_mustache, sizeof announcement_mustache},
@@ -281,6 +292,7 @@ const struct web_resource web_templates[] = {
     {"lists.mustache", lists_mustache, sizeof lists_mustache},
     {"mailbox.mustache", mailbox_mustache, sizeof mailbox_mustache},
     {"mailserver.mustache", mailserver_mustache, sizeof mailserver_mustache},
+    {"measures.mustache", measures_mustache, sizeof measures_mustache},
     {"messages.mustache", messages_mustache, sizeof messages_mustache},
     {"moderation.mustache", moderation_mustache, sizeof moderation_mustache},
     {"moving.mustache", moving_mustache, sizeof moving_mustache},

@@ -63,13 +63,14 @@ extension WebPages {
                     url: PagePath.person($0.name) ?? PagePath.id(ofPerson: $0.name))
             },
             joining: viewer.user == nil ? rule.map { Self.joining($0, say) } : nil,
-            signUp: viewer.user == nil && rule == .open ? "/signup" : nil, privacy: About.privacy(say))
+            signUp: viewer.user == nil && rule?.isPublic == true ? "/signup" : nil, privacy: About.privacy(say))
         return page(view, template: "about")
     }
 
     private static func joining(_ rule: SignUpRule, _ say: Language) -> String {
         switch rule {
         case .open: say("Anyone can sign up.")
+        case .approval: say("A moderator approves each new account.")
         case .invitation: say("You need an invitation. Ask an admin or a moderator.")
         case .closed: say("Nobody can sign up at the moment.")
         }

@@ -79,7 +79,7 @@ struct AppModerationTests {
         try await withApplications { hers, his in
             let (bob, _) = try await report("bob", by: hers)
             let path = "/api/v1/admin/accounts"
-            for body in ["{}", #"{"type":"silence"}"#, #"{"type":"none","text":"stop it"}"#] {
+            for body in ["{}", #"{"type":"sensitive"}"#, #"{"type":"none","rule_ids":["7"]}"#] {
                 #expect(try await hers.ask("POST", "\(path)/\(bob)/action", body).status == 422, "\(body)")
             }
             _ = try await his.ask("POST", "/api/v1/statuses", #"{"status":"spam"}"#)

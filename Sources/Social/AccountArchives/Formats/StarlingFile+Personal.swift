@@ -30,6 +30,7 @@ extension PersonalExport {
                     ]
                 }), "filters": .array(filters.map(\.json)),
             "notes": .array(notes.map { ["user": .name($0.user), "note": .string($0.text)] }),
+            "moderation": .array(decisions.map(\.json)),
             "pins": .array(pins.map { ["id": .string($0.id), "user": .name($0.user)] }),
             "featured_topics": texts(featuredTopics), "recommended": .array(endorsed.map { .name($0) }),
             "collections": .array(collections.map(\.json)), "blocked_servers": texts(blockedHosts),

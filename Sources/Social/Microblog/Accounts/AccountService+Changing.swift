@@ -50,6 +50,7 @@ extension AccountService {
             Template(exactly: account.fields), in: BlogSpaces.accounts, with: changed.fields)
         transaction.add(contentsOf: steps + [note].compactMap { $0 })
         transaction.federate(action(found))
+        try await endSuspensions(of: account, changedTo: changed, in: &transaction)
         do {
             try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed {
@@ -59,6 +60,14 @@ extension AccountService {
     }
 
     // MARK: - Moderation
+
+    /// Ends the decisions behind a suspension that this change lifts.
+    private func endSuspensions(of old: Account, changedTo new: Account, in transaction: inout BlogTransaction)
+        async throws
+    {
+        guard old.standing == .suspended, new.standing == .active else { return }
+        transaction.end(try await database.decisionsInForce(.suspension, about: old.name), at: clock.now)
+    }
 
     /// - Returns: also the number of keys and tokens that ended, because they carried the old role.
     package func setRole(
@@ -73,13 +82,11 @@ extension AccountService {
     }
 
     /// Suspends an account, which ends all its sessions, or restores it.
-    /// - Parameters:
-    ///   - reason: the text that the user reads when they try to sign in.
-    ///   - steps: further steps of the same transaction.
+    /// This records no decision: moderators' own actions go through `DecisionService`.
+    /// - Parameter reason: the text that the user reads when they try to sign in.
     /// - Returns: also the number of sessions and tokens that ended.
     package func setStanding(
-        _ standing: Account.Standing, of name: AccountName, by user: SignedInUser, reason: String = "",
-        with steps: [Transaction.Step] = []
+        _ standing: Account.Standing, of name: AccountName, by user: SignedInUser, reason: String = ""
     ) async throws -> (account: Account, ended: Revocation) {
         try user.checkIsNot(name)
         let reason = PostRules.plain(title: reason)
@@ -93,7 +100,7 @@ extension AccountService {
         guard let account = try await database.currentAccount(name) else { throw BlogError.noAccount }
         try user.checkMayModerate(account)
         let changed = try await change(
-            name, as: user, atLeast: .moderator, asking: steps, federating: { .changeProfile(of: account.name, $0) }
+            name, as: user, atLeast: .moderator, federating: { .changeProfile(of: account.name, $0) }
         ) { account in
             account.standing = standing
             guard standing == .suspended else { return .auditEntry("restore", user.name, account.name) }
@@ -120,9 +127,10 @@ extension AccountService {
                 : .auditEntry("suspend", who, account.name, reason),
         ]
         let template = Template(exactly: account.fields)
-        let transaction = BlogTransaction(
+        var transaction = BlogTransaction(
             if: .read(space: BlogSpaces.accounts, .init(template)), steps,
             federating: changed.standing == account.standing ? .nothing : .changeProfile(of: account.name, .guard))
+        try await endSuspensions(of: account, changedTo: changed, in: &transaction)
         guard try await database.commitIfMatched(transaction) != nil else {
             throw BlogError(.conflict, "This account has just been changed. Check it and try again.")
         }

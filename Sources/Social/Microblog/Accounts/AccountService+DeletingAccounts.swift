@@ -183,6 +183,11 @@ extension AccountService {
         try await MailQueue(database: database).forget(name)
         try await OldLinks(database: database).forget(name)
         try await hideReporter(name)
+        // The last template finds the resolved reports about the user.
+        for template in [Decision.template(about: name), ModeratorNote.template(about: name), Template([own] + any(5))]
+        {
+            try await database.takeAll(template, BlogSpaces.reports)
+        }
         try await database.takeAll(ModerationService.assignments(to: name), BlogSpaces.reports)
         // Delete the log of the user's sign-ins. Entries about moderation stay as long as all others.
         try await database.takeAll(Template([kind("sign-in"), own] + any(2)), BlogSpaces.audit)

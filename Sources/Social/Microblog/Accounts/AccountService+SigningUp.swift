@@ -2,7 +2,10 @@ import Localization
 import TupleSpace
 
 package enum SignUpRule: String, Sendable, CaseIterable {
-    case open, invitation, closed
+    case open, approval, invitation, closed
+
+    /// Whether people can sign up without an invitation.
+    package var isPublic: Bool { self == .open || self == .approval }
 }
 
 extension AccountService {
@@ -86,10 +89,10 @@ extension AccountService {
         return account
     }
 
-    private static func isTaken(_ name: AccountName) -> BlogError { BlogError(.conflict, "The name \(name) is taken.") }
+    static func isTaken(_ name: AccountName) -> BlogError { BlogError(.conflict, "The name \(name) is taken.") }
 
     /// - Throws: `conflict` if the name is taken, before it spends time on the hash.
-    private func hash(_ password: String, ofNew name: AccountName) async throws -> PasswordHash {
+    func hash(_ password: String, ofNew name: AccountName) async throws -> PasswordHash {
         let found = try await server.read(
             Account.template(named: name), from: BlogSpaces.accounts, timeout: .none, consistency: .linearizable)
         if found.tuple != nil { throw Self.isTaken(name) }
@@ -106,6 +109,7 @@ extension AccountService {
         let taken = Account.template(named: name)
         var transaction = BlogTransaction(if: guarded, before, federating: .nothing)
         transaction.add(.absent(space: BlogSpaces.accounts, .init(taken)))
+        transaction.add(.absent(space: BlogSpaces.reports, .init(Applicant.template(named: name))))
         let written = transaction.add(.write(account.fields, to: BlogSpaces.accounts))
         transaction.add(.write([.string(name.key)] + hash.fields, to: BlogSpaces.credentials))
         transaction.add(.auditEntry("sign-up", creator, name, role.rawValue))
@@ -120,10 +124,12 @@ extension AccountService {
 
     /// Sets the rule for an operator.
     package func setSignUp(_ rule: SignUpRule, by who: AccountName) async throws {
+        if rule == .approval { try await database.confirmUpgraded() }
         try await database.submit(BlogTransaction(Self.change(to: rule, by: who)))
     }
 
     package func setSignUp(_ rule: SignUpRule, by user: SignedInUser) async throws {
+        if rule == .approval { try database.requireRichPosts() }
         try await database.commit(BlogTransaction(for: user, atLeast: .admin, Self.change(to: rule, by: user.name)))
     }
 

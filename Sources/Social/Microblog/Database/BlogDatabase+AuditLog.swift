@@ -15,7 +15,7 @@ package struct AuditRecord: Sendable, Identifiable {
         )
     }
 
-    fileprivate var isAboutReport: Bool { ["resolve", "reopen"].contains(what) }
+    fileprivate var isAboutReport: Bool { ["resolve", "reopen", "note", "delete note"].contains(what) }
 
     /// Other entries are about a topic, an instance or a kind of sign-in, and a user may have the same name.
     fileprivate var isAboutSomebody: Bool {

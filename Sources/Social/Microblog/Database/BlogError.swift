@@ -24,6 +24,8 @@ package struct BlogError: Error, Equatable, Sendable, CustomStringConvertible {
     package var kind: Kind
     /// The reason, in the reader's language.
     package var phrase: Phrase
+    /// Whether the cause is a suspension that the person can appeal.
+    package internal(set) var canAppeal = false
     package var description: String { phrase.description }
 
     package init(_ kind: Kind, _ phrase: Phrase) { (self.kind, self.phrase) = (kind, phrase) }

@@ -27,8 +27,9 @@ package enum BlogSpaces {
     package static let settings = "settings"
     /// See `Invitation`.
     package static let invitations = "invitations"
-    /// `(reported user, reporter, category, comment, posts)`. A resolved report is kept for a minute, with its id as a sixth field.
-    /// Tuples with four fields are copies of reported posts: see `ReportedPost`. Those with three say who looks after a report.
+    /// `(reported user, reporter, category, comment, posts)`. A resolved report has its id as a sixth field.
+    /// Tuples with four fields are copies of reported posts: see `ReportedPost`. Those with three say who looks after a report, or are
+    /// a `Decision`, a `ModeratorNote` or an `Applicant`.
     package static let reports = "reports"
     /// `(what, who, about, detail)`: see `AuditRecord`.
     package static let audit = "audit"

@@ -65,7 +65,7 @@ extension FederationService: KnownState {
     package func isLinked(host: String) -> Bool { index.read { $0.federation.isLinked(host: host) } }
 
     /// Whether only followers see the posts of this remote user. Mastodon calls such people limited.
-    package func isLimited(_ name: AccountName) -> Bool { index.read { $0.federation.isLimited(name) } }
+    package func isLimited(_ name: AccountName) -> Bool { index.read { $0.isLimited(name) } }
 
     /// Whether no picture may be fetched from an instance.
     package func refusesPictures(from host: String) -> Bool {

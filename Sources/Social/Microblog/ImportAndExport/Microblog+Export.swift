@@ -17,6 +17,7 @@ extension Microblog {
         export.posts = try await ownPosts(of: user.name)
         export.personal = personalExport(of: user.name)
         export.email = try await mail.addresses.confirmed(of: user.name)?.address
+        export.personal.decisions = try await database.decisions(about: user.name)
         index.read { state in
             guard let person = state.person(user.name) else { return }
             let canRead = state.canRead(user.name)

@@ -62,6 +62,8 @@ package struct PersonalExport: Equatable, Sendable {
     /// These filters do not contain single posts.
     package var filters: [Filter] = []
     package var notes: [Note] = []
+    /// The moderators' decisions about the user. An import ignores them.
+    package var decisions: [Decision] = []
     /// The post that was pinned first comes first.
     package var pins: [AccountExport.Reference] = []
     package var featuredTopics: [String] = []

@@ -75,7 +75,8 @@ extension BlogIndex.State {
             return nil
         }
         let (id, fields) = (stored.id.rawValue, stored.tuple.fields)
-        // Resolved reports have one more field, as long as that can be undone.
+        if fields.count == 3 { change(moderation: stored, isPresent: isPresent) }
+        // Resolved reports have one more field.
         let former = openReports.removeValue(forKey: id)
         if isPresent, fields.count == 5, let name = fields[0].name, let reporter = fields[1].name {
             openReports[id] = (name, reporter)

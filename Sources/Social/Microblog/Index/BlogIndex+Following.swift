@@ -11,7 +11,7 @@ extension BlogIndex {
         [
             (BlogSpaces.accounts, 5...5), (BlogSpaces.settings, 2...Int.max), (BlogSpaces.posts, 3...3),
             (BlogSpaces.limited, 5...5), (BlogSpaces.sessions, 6...6), (BlogSpaces.topics, 2...3),
-            (BlogSpaces.media, 6...6), (BlogSpaces.reports, 4...5), (FederationSpaces.people, 3...4),
+            (BlogSpaces.media, 6...6), (BlogSpaces.reports, 3...5), (FederationSpaces.people, 3...4),
             (FederationSpaces.rules, 2...3),
         ] + Fact.arities
 

@@ -3,11 +3,12 @@ import TupleSpace
 /// The notifications of each user. They follow from the current tuples, so all servers show the same ones, however long each has run. Notifications
 /// that are no longer true are skipped when the list is read. So are false ones: any program may write tuples that would notify others.
 extension BlogIndex.State {
-    /// Adds a notification, unless it is there already. Users are not notified of their own actions, except of ended polls and federation. They are not
+    /// Adds a notification, unless it is there already. Users are not notified of their own actions, except of ended polls, federation and moderation. They are not
     /// notified of anything older than their account either: the name may have belonged to somebody else.
     mutating func notify(_ name: AccountName, _ notification: BlogIndex.Notification) {
         guard let account = accounts[name.key], account.name == name, account.id.rawValue < notification.id,
-            notification.from != name || [.poll, .severed, .undelivered].contains(notification.kind)
+            notification.from != name
+                || [.poll, .severed, .undelivered, .moderationWarning].contains(notification.kind)
         else { return }
         if notify(Int32(number(of: name)), item(notification)) { notified?.append((name, notification)) }
     }
@@ -183,7 +184,8 @@ extension BlogIndex.State {
         if notification.kind == .quotedUpdate { return isSo(notification, ofQuoteIn: post, to: person) }
         guard let author, author == notification.from else { return false }
         switch notification.kind {
-        case .favourite, .boost, .mention, .follow, .followRequest, .report, .quotedUpdate, .severed, .undelivered:
+        case .favourite, .boost, .mention, .follow, .followRequest, .report, .quotedUpdate, .severed, .undelivered,
+            .moderationWarning:
             return true
         case .quote:
             guard let quoted = quoted(by: post), self.author(ofPost: quoted) == person.name else { return false }

@@ -28,6 +28,7 @@ package final class BlogIndex: Sendable {
         var settings = SiteSettings()
         /// Reports that no moderator has resolved yet.
         var openReports: [UInt64: (about: AccountName, reporter: AccountName)] = [:]
+        var moderation = ModerationTable()
         /// By author and image, the posts that show the image, as this author claims. Somebody else may have written the posts.
         var picturedPosts: [AccountName: [UInt64: Set<UInt64>]] = [:]
         /// By tuple id.

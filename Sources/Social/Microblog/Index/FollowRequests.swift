@@ -22,6 +22,8 @@ struct FollowRequests: Sendable {
     private var approving: [AccountName: IDList] = [:]
     /// The records that say that one follow must wait: see `PersonalRecord.Kind.heldFollower`.
     fileprivate var held: [Pair: UInt64] = [:]
+    /// By limited local user, the id above which their follows must wait.
+    fileprivate var limited: [AccountName: UInt64] = [:]
     /// The tuples by which the followed person agreed.
     private var agreements: [Pair: IDList] = [:]
     /// The records of people who no longer approve followers, by tuple id: see `PersonalRecord.Kind.acceptingFollowers`.
@@ -39,6 +41,7 @@ struct FollowRequests: Sendable {
     /// The id above which follows must wait for approval; nil if none must.
     private func start(of pair: Pair) -> UInt64? {
         var oldest = held[pair]
+        if let since = limited[pair.follower] { oldest = min(since, oldest ?? since) }
         approving[pair.followed]?.forEach(newestFirst: false) { id in
             oldest = min(id, oldest ?? id)
             return false
@@ -203,6 +206,16 @@ extension BlogIndex.State {
             people[number(of: record.by)].blockedHosts.change(host, id, isPresent: isPresent)
             knownConversations.forget([record.by])
         default: return
+        }
+    }
+
+    /// Lets a limited user's new follows wait for approval.
+    /// - Parameter id: nil when the limit has ended. Then the follows that wait only because of it count.
+    mutating func holdFollows(by name: AccountName, above id: UInt64?) {
+        guard requests.limited[name] != id else { return }
+        requests.limited[name] = id
+        for other in (requests.asked[name] ?? []).union((person(name)?.following ?? [:]).keys) {
+            settle(.init(name, other))
         }
     }
 

@@ -23,6 +23,8 @@ extension BlogIndex {
             /// See `FederationNotice`.
             case severed = "severed_relationships"
             case undelivered
+            /// Moderators made a `Decision` about the user, or answered an appeal.
+            case moderationWarning = "moderation_warning"
 
             /// Kinds that apps show as one entry if many people do the same thing.
             package static let grouped: Set<Kind> = [.favourite, .boost, .follow]

@@ -54,33 +54,35 @@ extension ModerationService {
     }
 
     /// All reports that the user may resolve, the newest first.
-    /// - Parameter isResolved: whether to return those that were resolved a moment ago, and can still be opened again. They have their former ids.
+    /// - Parameter isResolved: whether to return the resolved ones. They have their former ids.
     package func allReports(isResolved: Bool, for user: SignedInUser) async throws -> [Report] {
         guard user.role >= .moderator else { throw BlogError.needs(.moderator) }
         let arity = isResolved ? 6 : 5
         let found = try await server.readAllPages(
             Template(Array(repeating: .any, count: arity)), from: BlogSpaces.reports)
-        let reports = found.compactMap { stored -> Report? in
-            guard isResolved else { return Report(stored) }
-            let fields = stored.tuple.fields
-            return fields[5].id.flatMap { id in
-                Report(StoredTuple(id: TupleID(id), tuple: Tuple(Array(fields.dropLast()))))
-            }
-        }
+        let reports = found.compactMap { isResolved ? Report.resolved($0) : Report($0) }
         return reports.filter { handlesReports(about: $0.name, user.account) }.sorted { $0.id > $1.id }
     }
 
     /// The log entry about the resolution of a report, which tells who resolved it, and when.
     package func resolution(of report: Report) async throws -> AuditRecord? {
-        try await database.audit(about: report.name, limit: Limits.pageTuples).first {
-            $0.what == "resolve" && $0.detail == report.category && $0.id > report.id
+        guard let resolved = report.resolved else { return nil }
+        return try await database.audit(about: report.name, limit: Limits.pageTuples).last {
+            $0.what == "resolve" && $0.id > resolved
         }
     }
 
-    package func setCategory(_ category: String, ofReport id: TupleID, by user: SignedInUser) async throws -> Report {
+    /// Changes the category and the rules of a report. Nil leaves them as they are.
+    package func classify(report id: TupleID, category: String?, rules: [Int]?, by user: SignedInUser) async throws
+        -> Report
+    {
         var report = try await openReport(id, for: user)
         let former = report.template
-        report.category = try Report.checked(category: category)
+        if let category { report.category = try Report.checked(category: category) }
+        if let rules {
+            if !rules.isEmpty { try database.requireRichPosts() }
+            report.rules = try await database.cite(rules: rules)
+        }
         var transaction = try BlogTransaction(for: user, atLeast: .moderator)
         transaction.replace(former, in: BlogSpaces.reports, with: report.fields)
         try await database.commit(transaction)

@@ -6,13 +6,15 @@ extension ModerationService {
     /// - Parameter isForwarded: whether to forward the report to the moderators of a remote user's instance. They do
     ///   not learn who reported this.
     package func report(
-        _ name: AccountName, _ posts: [TupleID], category: String, comment: String, isForwarded: Bool = false,
+        _ name: AccountName, _ posts: [TupleID], category: String, comment: String, rules: [Int] = [],
+        isForwarded: Bool = false,
         as user: SignedInUser
     ) async throws -> TupleID {
         guard comment.count <= 1_000, comment.utf8.count <= 8_000, posts.count <= BlogLimits.postsPerReport else {
             throw BlogError(.invalid, "A report has at most 1,000 characters and \(BlogLimits.postsPerReport) posts.")
         }
-        let category = try Report.checked(category: category)
+        let category = try Report.checked(category: rules.isEmpty ? category : "violation")
+        let rules = try await database.cite(rules: rules)
         // Another server may have just written the posts.
         if !index.read({ state in posts.allSatisfy { state.isPresent($0.rawValue) } }) {
             try await database.catchUp(.linearizable)
@@ -22,9 +24,14 @@ extension ModerationService {
         let posts = index.read { $0.reportable(posts, of: name, by: user.name) }
         var transaction = try BlogTransaction(for: user, atLeast: .user)
         if isForwarded { try await addSteps(toForward: posts, by: name, comment, &transaction) }
-        let (report, written) = try await file(
-            Report(name: name, reporter: user.name, category: category, comment: comment, posts: posts),
-            in: &transaction)
+        var new = Report(name: name, reporter: user.name, category: category, comment: comment, posts: posts)
+        if database.knowsRichPosts {
+            new.rules = rules
+        } else {
+            // An older server could not resolve a report that has rules.
+            new.comment = ([comment] + rules.map(\.text)).filter { !$0.isEmpty }.joined(separator: "\n")
+        }
+        let (report, written) = try await file(new, in: &transaction)
         try await copy(posts, about: name, by: user.name)
         let id = try await commit(transaction, writing: report, at: written)
         try await holdPosts(of: report, for: Limits.leaseMilliseconds)
@@ -58,6 +65,9 @@ extension ModerationService {
         }
         var report = new
         report.posts = all
+        for rule in former.flatMap(\.rules) where !report.rules.contains(where: { $0.number == rule.number }) {
+            report.rules.append(rule)
+        }
         let comments = former.map(\.comment).filter { !$0.isEmpty && $0 != new.comment }
         if report.comment.isEmpty {
             report.comment = comments.first ?? ""
@@ -96,9 +106,10 @@ extension ModerationService {
         return author
     }
 
-    /// The number of open reports that the user may resolve; 0 if they are no moderator.
+    /// The number of items that wait for the user on the page of reports, including appeals and sign-ups; 0 if they are no moderator.
     package func openReports(for user: SignedInUser) -> Int {
-        index.read { state in state.openReports.values.count { state.handlesReports(about: $0.about, user.account) } }
+        let queue = queue(for: user)
+        return queue.reports + queue.appeals + queue.applicants
     }
 
     /// Whether an account may read and resolve reports about a person.
@@ -166,20 +177,13 @@ extension ModerationService {
         return try await server.readAll(template, from: BlogSpaces.reports, page: page).tuples.compactMap(Report.init)
     }
 
-    /// Suspends an account, and resolves all reports about it that the user may resolve.
-    /// - Parameter reason: the text that the suspended user reads when they try to sign in.
-    package func suspend(_ name: AccountName, by user: SignedInUser, reason: String = "") async throws -> Account {
-        let name = accounts.account(named: name)?.name ?? name
-        let mayResolve = handlesReports(about: name, user.account)
-        // The transaction must also hold the steps that suspend the account, also beside older servers. Further reports
-        // follow.
-        let first = try await mayResolve ? reports(about: name).prefix((Limits.fewSteps - 4) / 4) : []
-        let account = try await accounts.setStanding(
-            .suspended, of: name, by: user, reason: reason, with: first.flatMap { steps(toResolve: $0, by: user) }
-        ).account
-        for report in first { try await releasePosts(reportedBy: report.reporter) }
-        if mayResolve { try await resolveReports(about: name, by: user) }
-        return account
+    /// Resolves as many reports about a user as fit beside a decision, also at older servers. The caller releases their posts.
+    func resolveFirstReports(
+        about name: AccountName, by user: SignedInUser, in transaction: inout BlogTransaction
+    ) async throws -> [Report] {
+        let first = try await reports(about: name).prefix((Limits.fewSteps - 4) / 4)
+        transaction.add(contentsOf: first.flatMap { steps(toResolve: $0, by: user) })
+        return Array(first)
     }
 
     private func resolve(_ report: Report, by user: SignedInUser) async throws {
@@ -187,39 +191,46 @@ extension ModerationService {
         try await releasePosts(reportedBy: report.reporter)
     }
 
-    /// Keeps the resolved report for a while, with its id as a sixth field, so that the moderator can undo this. The copies of
-    /// its posts stay a little longer.
+    /// Keeps the resolved report, with its id as a sixth field. The copies of its posts stay only as long as an undo needs them.
     private func steps(toResolve report: Report, by user: SignedInUser) -> [Transaction.Step] {
-        [
+        // An older server's Undo reopens all resolved reports about a person. Nothing is kept about deleted accounts.
+        let isKept = database.knowsRichPosts && !accounts.isDeleted(report.name)
+        let lease = isKept ? UInt64(BlogLimits.resolvedReportDays) * BlogIndex.State.day : posts.undoMilliseconds
+        return [
             .takeIfAny(space: BlogSpaces.reports, .init(report.template)), Self.step(toRelease: report.id),
             .write(
                 report.fields + [.id(report.id.rawValue)], to: BlogSpaces.reports,
-                lease: .milliseconds(posts.undoMilliseconds)),
+                lease: .milliseconds(lease)),
             .auditEntry("resolve", user.name, report.name, report.category),
         ]
     }
 
     private static let isResolvedForGood = BlogError(
-        .notFound, "This report was resolved more than five minutes ago, or is already open again.")
+        .notFound, "This report is already open again, or was resolved too long ago.")
 
     /// - Parameter id: the report's id before it was resolved.
     package func reopen(report id: TupleID, by user: SignedInUser) async throws {
         try await reopen(Template(Array(repeating: .any, count: 5) + [.literal(.id(id.rawValue))]), by: user)
     }
 
-    /// Reopens all reports about a user that were resolved within the last minute.
+    /// Reopens all reports about a user that were resolved within the last minutes.
     package func reopenReports(about name: AccountName, by user: SignedInUser) async throws {
-        try await reopen(Template([.literal(.name(name))] + Array(repeating: .any, count: 5)), by: user)
+        try await reopen(
+            Template([.literal(.name(name))] + Array(repeating: .any, count: 5)),
+            after: clock.firstID(at: clock.now - min(clock.now, posts.undoMilliseconds)), by: user)
     }
 
-    private func reopen(_ resolved: Template, by user: SignedInUser) async throws {
-        let page = Page(limit: Limits.pageTuples)
+    private func reopen(_ resolved: Template, after: TupleID? = nil, by user: SignedInUser) async throws {
+        let page = Page(limit: Limits.pageTuples, after: after)
         let found = try await server.readAll(resolved, from: BlogSpaces.reports, page: page).tuples
         guard !found.isEmpty else { throw Self.isResolvedForGood }
         for kept in found.map(\.tuple.fields) { try checkReports(about: kept[0].name ?? "", by: user) }
         for kept in found.map(\.tuple.fields) {
             let report = Report(StoredTuple(id: TupleID(0), tuple: Tuple(Array(kept.dropLast()))))
-            if let report { try await holdPosts(of: report, for: Limits.leaseMilliseconds) }
+            if let report {
+                try await copy(report.posts, about: report.name, by: report.reporter)
+                try await holdPosts(of: report, for: Limits.leaseMilliseconds)
+            }
             do {
                 try await database.commit(
                     BlogTransaction(

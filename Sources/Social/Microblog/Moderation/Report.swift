@@ -9,6 +9,9 @@ package struct Report: Sendable, Identifiable {
     package var category: String
     package var comment: String
     package var posts: [TupleID]
+    package var rules: [CitedRule] = []
+    /// The id of the resolved report's tuple, which tells when it was resolved; nil while the report is open.
+    package private(set) var resolved: TupleID?
 
     init(name: AccountName, reporter: AccountName, category: String, comment: String, posts: [TupleID]) {
         id = TupleID(0)
@@ -24,12 +27,22 @@ package struct Report: Sendable, Identifiable {
         id = stored.id
         (self.name, self.reporter, self.category, self.comment) = (name, reporter, category, comment)
         self.posts = posts.compactMap { $0.id.map(TupleID.init) }
+        rules = posts.compactMap(CitedRule.init)
+    }
+
+    /// Reads a resolved report, whose sixth field is the id that it had while it was open.
+    static func resolved(_ stored: StoredTuple) -> Report? {
+        let fields = stored.tuple.fields
+        guard fields.count == 6, let id = fields[5].id else { return nil }
+        var report = Report(StoredTuple(id: TupleID(id), tuple: Tuple(Array(fields.dropLast()))))
+        report?.resolved = stored.id
+        return report
     }
 
     var fields: [Value] {
         [
             .name(name), .name(reporter), .string(category), .string(comment),
-            .list(posts.map { .id($0.rawValue) }),
+            .list(posts.map { Value.id($0.rawValue) } + rules.map(\.value)),
         ]
     }
 

@@ -21,7 +21,7 @@ package struct NotificationPolicy: Equatable, Sendable {
         case newAccounts = "new_accounts"
         /// People who write a direct post that does not reply to the user.
         case privateMentions = "private_mentions"
-        /// Remote users whom an admin limits. If the user decides nothing, their notifications are held back.
+        /// Users whom the staff limits. If the user decides nothing, their notifications are held back.
         case limitedAccounts = "limited_accounts"
     }
 
@@ -52,7 +52,7 @@ extension BlogIndex.State {
     /// Applies the reader's policy to a notification. It compares the times at which the tuples were written, so that the result stays the same.
     func action(on notification: BlogIndex.Notification, for person: BlogIndex.Person) -> NotificationPolicy.Action {
         let policy = person.attention.policy.actions
-        let isLimited = person.following[notification.from] == nil && federation.isLimited(notification.from)
+        let isLimited = person.following[notification.from] == nil && self.isLimited(notification.from)
         guard !policy.isEmpty || isLimited,
             [.mention, .favourite, .boost, .follow, .followRequest, .quote].contains(notification.kind),
             person.attention.accepted[notification.from] == nil

@@ -12,12 +12,13 @@ extension PostService {
     /// The author may delete a post, and so may a moderator who may suspend the author. An application deletes only posts of its own user.
     /// - Parameter canUndo: whether the same person may restore the post.
     /// - Parameter isNoted: whether to log this deletion. Pass false if one log entry covers many posts.
+    /// - Parameter rules: the numbers of the rules that a moderator names to the author.
     /// - Returns: the deleted post.
     @discardableResult
     package func delete(
-        _ id: TupleID, canUndo: Bool = false, isNoted: Bool = true, as user: SignedInUser
+        _ id: TupleID, canUndo: Bool = false, isNoted: Bool = true, rules: [Int] = [], as user: SignedInUser
     ) async throws -> Post {
-        try await asItIsNow { try await deleteOnce(id, canUndo: canUndo, isNoted: isNoted, as: user) }
+        try await asItIsNow { try await deleteOnce(id, canUndo: canUndo, isNoted: isNoted, rules: rules, as: user) }
     }
 
     /// Deletes a post for an author who need not be signed in.
@@ -32,7 +33,7 @@ extension PostService {
     }
 
     private func deleteOnce(
-        _ id: TupleID, canUndo: Bool, isNoted: Bool, as user: SignedInUser,
+        _ id: TupleID, canUndo: Bool, isNoted: Bool, rules: [Int] = [], as user: SignedInUser,
         authorizedBy guarded: Transaction.Guard? = nil, checking checks: [Transaction.Step] = []
     ) async throws -> Post {
         // Moderators may delete reported posts that were not addressed to them. So read the post as its author.
@@ -52,6 +53,7 @@ extension PostService {
                 steps.append(.read(space: BlogSpaces.accounts, .init(template)))
             }
             if isNoted { steps.append(.auditEntry("delete", user.name, post.user, "\(id)")) }
+            if isNoted { steps += try await database.steps(toTellOfDeleting: post, rules: rules, by: user.name) }
             // Otherwise, the post would be fetched again with its thread.
             if let uri = post.limited?.remote?.uri {
                 steps += InboxService.steps(
@@ -131,6 +133,7 @@ extension PostService {
             .write(fields, to: BlogSpaces.limited),
         ]
         if author != user.name { steps.append(.auditEntry("restore", user.name, author, "\(id)")) }
+        if author != user.name { steps += try await database.steps(toForgetDeleting: id, of: author) }
         // Renew the pictures, likes and replies first. If the server crashes here, the user can try again.
         let images = kept[4].entries.map { PostDetails($0).images.map(\.id) } ?? []
         try await pictures.show(images, by: author)

@@ -33,6 +33,8 @@ struct LatestState: Equatable, Sendable {
     /// The remote actors whom these blocks and rules name.
     var actors: [RemotePerson] = []
     var mailboxes: [AccountName: Mailbox] = [:]
+    /// The tuples of moderators' decisions, oldest first.
+    var decisions: [[Value]] = []
 
     /// Finds the tuples for `passwords`.
     static let passwordTemplate = Template([.any, .literal(.string("scrypt"))] + Array(repeating: .any, count: 5))
@@ -66,6 +68,7 @@ struct LatestState: Equatable, Sendable {
         for rule in rules { add([.string("rule")] + rule.fields) }
         for actor in actors { add([.string("actor")] + actor.fields) }
         for mailbox in mailboxes.values { add(mailbox.fields) }
+        for fields in decisions { add(fields) }
         if let lastBackup { add(lastBackup.fields) }
         if access != .open { add(access.fields) }
         var last: UInt64 = 0
@@ -134,6 +137,7 @@ struct LatestState: Equatable, Sendable {
         case ("rule", 4): if let rule = HostRule(Array(fields[1...])) { rules.append(rule) }
         case ("actor", 4): if let actor = RemotePerson(Array(fields[1...])) { actors.append(actor) }
         case ("mailbox", 4): if let mailbox = Mailbox(fields) { mailboxes[mailbox.name] = mailbox }
+        case ("decision", 3): decisions.append(fields)
         case ("backup", 2): lastBackup = Backup(fields)
         case ("access", 2): access = SiteAccess(fields) ?? .closed
         case ("posts", 2):

@@ -84,6 +84,7 @@ extension RestoreService {
         latest.reasons = try await database.suspensionReasons()
         latest.tokens = Set(try await admin.allTokens(consistency: .local).map(\.digest))
         latest.mailboxes = try await MailQueue(database: database).mailboxes()
+        latest.decisions = index.read(\.moderation.decisions).values.sorted { $0.id < $1.id }.map(\.fields)
         latest.lastBackup = try await backups.site.lastBackup()
         return latest
     }

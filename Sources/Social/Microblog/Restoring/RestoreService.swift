@@ -65,6 +65,7 @@ package struct RestoreService: BlogService {
                     _ = try await server.write(Tuple(action.fields), to: BlogSpaces.settings, key: nil)
                 }
                 for action in actions { try await enforce(action) }
+                try await repeatDecisions(of: later)
             }
         }
         let origin = SiteOrigin(cluster: known?.cluster ?? restored.cluster, restored: restored.time)

@@ -18,19 +18,20 @@ extension SessionService {
     }
 
     /// - Throws: `notAllowed`, with the same message whether the account exists or not.
-    func checkPassword(_ password: String, of name: AccountName) async throws -> PasswordProof {
+    func checkPassword(_ password: String, of name: AccountName, evenIfSuspended: Bool = false) async throws
+        -> PasswordProof
+    {
         guard password.utf8.count <= PasswordRules.length.upperBound * 4 else { throw BlogError.wrongPassword }
         let found = try await server.read(
             Self.credential(of: name), from: BlogSpaces.credentials, timeout: .none, consistency: .linearizable
         ).tuple?.tuple.fields
-        let hash = found.flatMap { PasswordHash($0.dropFirst()) }
-        guard try await passwords.check(password, against: hash), let found else { throw BlogError.wrongPassword }
+        guard let found else { throw try await refusal(ofUnknown: name, password: password) }
+        guard try await passwords.check(password, against: PasswordHash(found.dropFirst())) else {
+            throw BlogError.wrongPassword
+        }
         guard let account = try await database.currentAccount(name) else { throw BlogError.wrongPassword }
-        guard account.standing == .active else {
-            let reason = try await database.suspensionReason(of: account.name)
-            throw reason.isEmpty
-                ? BlogError(.notAllowed, "This account is suspended. Ask an admin.")
-                : BlogError(.notAllowed, "This account is suspended. The reason: \(reason.sentence)")
+        guard account.standing == .active || evenIfSuspended else {
+            throw try await database.refusal(ofSuspended: account.name)
         }
         return PasswordProof(account: account, credential: Template(exactly: found))
     }

@@ -101,6 +101,7 @@ extension SessionService {
         let found = try await server.read(
             template, from: BlogSpaces.sessions, timeout: .none, consistency: .linearizable
         ).tuple
+        if found == nil { try checkApproval(ofToken: digest) }
         guard let record = found.flatMap(SessionRecord.init),
             let account = try await database.currentAccount(record.name),
             account.standing == .active

@@ -86,7 +86,7 @@ extension BlogIndex.State {
         return { other in
             other != name && person?.following[other] == nil && person?.muted[other] == nil && isSeen(other)
                 && !hasAsked(name, toFollow: other) && accounts[other.key]?.standing == .active
-                && preferences(of: other).isDiscoverable
+                && preferences(of: other).isDiscoverable && !isLimited(other)
                 && !(personal?.followOptions[other]?.followOptions.isNotSuggested ?? false)
         }
     }
@@ -105,7 +105,7 @@ extension BlogIndex.State {
     /// Returns a test of whether the reader finds a person in the directory.
     fileprivate func isInDirectory(for reader: AccountName?) -> (AccountName) -> Bool {
         let isSeen = isSeen(by: reader)
-        return { isSeen($0) && author($0).standing == .active && preferences(of: $0).isDiscoverable }
+        return { isSeen($0) && author($0).standing == .active && preferences(of: $0).isDiscoverable && !isLimited($0) }
     }
 
     /// The authors of the newest posts that the reader may know of, without duplicates.

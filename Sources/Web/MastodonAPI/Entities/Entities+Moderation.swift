@@ -31,14 +31,19 @@ extension Entities {
     }
 
     /// People have neither email addresses nor known IP addresses here.
-    func moderatedAccount(_ account: Account) -> JSON {
+    func moderatedAccount(_ account: Account) -> JSON { moderatedAccount(account, nil) }
+
+    func pendingAccount(_ applicant: Applicant) -> JSON { moderatedAccount(applicant.account, applicant) }
+
+    private func moderatedAccount(_ account: Account, _ applicant: Applicant?) -> JSON {
         [
             "id": .string(account.id.description), "username": .string(account.shortName),
             "domain": .text(account.remote == nil ? nil : account.name.host.map { String($0) }),
             "created_at": .string(time(account.id)), "email": "", "ip": nil, "ips": [], "role": fullRole(account.role),
-            "confirmed": true, "approved": true, "disabled": false, "silenced": false, "sensitized": false,
+            "confirmed": true, "approved": .bool(applicant == nil), "disabled": false,
+            "silenced": .bool(microblog.decisions.isLimited(account.name)), "sensitized": false,
             "suspended": .bool(account.standing == .suspended),
-            "locale": .text(preferences(of: account.name).language), "invite_request": nil,
+            "locale": .text(preferences(of: account.name).language), "invite_request": .text(applicant?.reason),
             "account": self.account(account),
         ]
     }
@@ -61,7 +66,11 @@ extension Entities {
             "updated_at": .string(resolved ?? created), "account": reporter(report),
             "target_account": person(report.name), "assigned_account": person(moderator),
             "action_taken_by_account": person(resolution?.who),
-            "statuses": .array(posts.map(reportedStatus)), "collections": [], "rules": [],
+            "statuses": .array(posts.map(reportedStatus)), "collections": [],
+            "rules": .array(
+                report.rules.map {
+                    ["id": .string(String($0.number)), "text": .string($0.text), "hint": "", "translations": [:]]
+                }),
         ]
     }
 

@@ -21,9 +21,11 @@ extension Entities {
             "account": account(notice.account),
         ]
         let federationNotice = microblog.notifications.federationNotice(notice.notification)
-        notification = notification.adding(event(federationNotice, notice.notification.id))
+        let decision = microblog.decisions.decision(of: notice.notification)
+        notification = notification.adding(event(federationNotice, notice.notification.id)).adding(warning(decision))
         if let text = fallback?.text(
-            of: notice.notification.kind, by: notice.account, federationNotice, page: origin + "/notifications")
+            of: notice.notification.kind, by: notice.account, federationNotice?.phrase ?? decision?.phrase,
+            page: origin + "/notifications")
         {
             notification = notification.adding(["fallback": text])
         }
@@ -48,7 +50,8 @@ extension Entities {
             "id": .string(report.id.description), "action_taken": false, "action_taken_at": nil,
             "category": .string(report.category), "comment": .string(report.comment), "forwarded": false,
             "created_at": .string(time(report.id)),
-            "status_ids": .array(report.posts.map { .string($0.description) }), "rule_ids": [],
+            "status_ids": .array(report.posts.map { .string($0.description) }),
+            "rule_ids": .array(report.rules.map { .string(String($0.number)) }),
             "target_account": microblog.accounts.account(named: report.name).map { account($0) } ?? .null,
         ]
     }
@@ -93,10 +96,12 @@ extension Entities {
             "sample_account_ids": .array(notice.accounts.map { .string($0.id.description) }),
         ]
         let federationNotice = members.first.flatMap(microblog.notifications.federationNotice)
-        group = group.adding(event(federationNotice, last))
+        let decision = members.first.flatMap(microblog.decisions.decision)
+        group = group.adding(event(federationNotice, last)).adding(warning(decision))
         if let kind = members.first?.kind,
             let text = fallback?.text(
-                of: kind, by: notice.accounts.first, federationNotice, page: origin + "/notifications")
+                of: kind, by: notice.accounts.first, federationNotice?.phrase ?? decision?.phrase,
+                page: origin + "/notifications")
         {
             group = group.adding(["fallback": text])
         }

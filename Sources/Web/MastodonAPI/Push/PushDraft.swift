@@ -66,6 +66,7 @@ struct PushWriter: Sendable {
 
     private func isWanted(_ notice: ShownNotification, by name: AccountName, _ policy: PushSubscription.Policy) -> Bool
     {
+        if notice.notification.kind == .moderationWarning { return policy != .none }
         let relationship = microblog.relationships.relationship(of: name, to: notice.account.name)
         return switch policy {
         case .all: true

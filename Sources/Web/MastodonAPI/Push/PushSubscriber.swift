@@ -11,7 +11,7 @@ package struct PushSubscriber: PushSubscribing {
     /// All kinds of notifications that clients can ask for. Some of them never occur here.
     static let kinds = [
         "mention", "status", "reblog", "follow", "follow_request", "favourite", "poll", "update", "quote",
-        "quoted_update", "admin.sign_up", "admin.report",
+        "quoted_update", "admin.sign_up", "admin.report", "moderation_warning",
     ]
 
     private let microblog: Microblog

@@ -21,7 +21,10 @@ struct PushText {
         let name = Self.cut(notice.account.displayName ?? notice.account.handle.text, to: 40)
         let post = notice.status?.original.post
         let words = post.map { $0.details.body(of: $0.quote == nil ? $0.message : $0.words).visibleText }
-        let text = post.flatMap { $0.details.warning.isEmpty ? words : $0.details.warning }
+        let decision = entities.microblog.decisions.decision(of: notice.notification)
+        let text =
+            post.flatMap { $0.details.warning.isEmpty ? words : $0.details.warning }
+            ?? decision.map { language($0.phrase) }
         let (field, value) = token.isEmpty ? ("path", Self.path(of: notice)) : ("access_token", token)
         json = [
             field: .string(value), "preferred_locale": .string(language.code),
@@ -35,6 +38,7 @@ struct PushText {
 
     private static func path(of notice: ShownNotification) -> String {
         if notice.report != nil { return "/moderation" }
+        if notice.notification.kind == .moderationWarning { return "/account/moderation" }
         if let (id, _, post) = notice.status?.original {
             return post.visibility == .direct ? "/messages/post/\(id)" : PagePath.id(ofPost: id)
         }
@@ -54,6 +58,7 @@ struct PushText {
         case "quote": say("\(name) quoted your post")
         case "poll": say("A poll has ended")
         case "admin.report": say("\(name) reported something")
+        case "moderation_warning": say("Moderation")
         default: name
         }
     }

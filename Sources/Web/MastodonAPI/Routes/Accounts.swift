@@ -59,17 +59,22 @@ extension MastodonAPI {
                 throw APIError.noRecord
             }
             let posts = call.parameters.all("status_ids").compactMap { UInt64($0).map(TupleID.init) }
-            let (category, comment) = (call.parameters["category"] ?? "other", call.parameters["comment"] ?? "")
+            let rules = try CitedRule.numbers(call.parameters.all("rule_ids"))
+            let (category, comment) = (
+                rules.isEmpty ? call.parameters["category"] ?? "other" : "violation", call.parameters["comment"] ?? ""
+            )
             let isForwarded =
                 call.parameters.flag("forward") && microblog.moderation.instanceToNotify(about: account.name) != nil
             let id = try await microblog.moderation.report(
-                account.name, posts, category: category, comment: comment, isForwarded: isForwarded, as: user)
+                account.name, posts, category: category, comment: comment, rules: rules, isForwarded: isForwarded,
+                as: user)
             return call.respond([
                 "id": .string(id.description), "action_taken": false, "action_taken_at": nil,
                 "category": .string(category),
                 "comment": .string(comment), "forwarded": .bool(isForwarded),
                 "created_at": .string(call.entities.time(id)),
-                "status_ids": .array(posts.map { .string($0.description) }), "rule_ids": [],
+                "status_ids": .array(posts.map { .string($0.description) }),
+                "rule_ids": .array(rules.map { .string(String($0)) }),
                 "target_account": call.entities.account(account),
             ])
         }

@@ -46,7 +46,7 @@ extension MastodonAPI {
             // The schema demands one from its list. Other instances see by WebFinger whether local users can be
             // followed by ActivityPub.
             "protocols": ["activitypub"],
-            "services": ["inbound": [], "outbound": ["atom1.0", "rss2.0"]], "openRegistrations": .bool(rule == .open),
+            "services": ["inbound": [], "outbound": ["atom1.0", "rss2.0"]], "openRegistrations": .bool(rule.isPublic),
             "usage": [
                 "users": ["total": .count(counts.accounts), "activeMonth": .count(counts.active)],
                 "localPosts": .count(counts.posts),

@@ -131,7 +131,7 @@ extension MastodonAPI {
             ],
             "thumbnail": .string(call.entities.origin + (microblog.site.look.thumbnail?.path ?? Asset.thumbnail.url)),
             "languages": [.string(PostLanguages.usual)],
-            "registrations": .bool(rule == .open), "approval_required": false,
+            "registrations": .bool(rule.isPublic), "approval_required": .bool(rule == .approval),
             "invites_enabled": .bool(rule == .invitation),
             "configuration": await configuration(), "contact_account": contactAccount(call), "rules": rules,
         ])
@@ -168,7 +168,8 @@ extension MastodonAPI {
                 ], "limited_federation": .bool(microblog.federation.setting?.isOnlyForAllowed ?? false),
             ]),
             "registrations": [
-                "enabled": .bool(rule == .open), "approval_required": false, "reason_required": false,
+                "enabled": .bool(rule.isPublic), "approval_required": .bool(rule == .approval),
+                "reason_required": false,
                 "message": .text(Self.message(rule)), "min_age": nil, "url": .string("\(origin)/signup"),
             ], "contact": ["email": email, "account": contactAccount(call)], "rules": rules,
             "api_versions": ["mastodon": 7],
@@ -187,7 +188,7 @@ extension MastodonAPI {
     /// Says as HTML why people cannot sign up by themselves.
     private static func message(_ rule: SignUpRule) -> String? {
         switch rule {
-        case .open: nil
+        case .open, .approval: nil
         case .invitation: "<p>You need an invitation to sign up here.</p>"
         case .closed: "<p>Nobody can sign up here by themselves.</p>"
         }

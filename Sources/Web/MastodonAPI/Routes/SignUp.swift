@@ -22,6 +22,16 @@ extension MastodonAPI {
             guard problems.isEmpty else { throw Self.refusal(problems) }
             do {
                 let invitation = call.parameters["invite_code"] ?? ""
+                if try await microblog.accounts.needsApproval(invitation: invitation) {
+                    let applicant = Applicant(name: name, reason: call.parameters["reason"] ?? "")
+                    guard applicant.reason.count <= BlogLimits.signUpReasonLength else {
+                        let text = "a reason has at most \(BlogLimits.signUpReasonLength) characters"
+                        throw Self.refusal([Problem("reason", "ERR_TOO_LONG", text)])
+                    }
+                    let token = try await passwords.apply(
+                        applicant, password: password, in: (application.name, application.scopes), call.context)
+                    return granted(token ?? "", application.scopes)
+                }
                 let signedIn = try await passwords.signUp(as: name, isInvited: !invitation.isEmpty, call.context) {
                     _ = try await microblog.accounts.signUp(name: name, password: password, invitation: invitation)
                 } then: {

@@ -86,6 +86,9 @@ extension WebPages {
         let say = Languages.named(form.frame.language) ?? Languages.english
         guard let (problem, status) = Self.problem(error, say) else { throw error }
         form.problem = problem
+        if (error as? BlogError)?.canAppeal == true {
+            form.links.insert(.init(text: say("Appeal the suspension"), url: Self.appealPath), at: 0)
+        }
         return show(form, status: status)
     }
 

@@ -12,6 +12,8 @@ enum SettingsPage: String, CaseIterable {
     /// Muted and blocked people.
     case hidden = "/account/muted"
     case oldPosts = "/account/old-posts"
+    /// The moderators' decisions about the user.
+    case moderation = "/account/moderation"
     case data = "/account/your-data"
     /// From another instance, or to one.
     case moving = "/account/moving"
@@ -26,6 +28,7 @@ enum SettingsPage: String, CaseIterable {
         case .filters: say("Filters")
         case .hidden: say("Muted and blocked")
         case .oldPosts: say("Old posts")
+        case .moderation: say("Moderation")
         case .data: say("Your data")
         case .moving: say("Moving")
         }

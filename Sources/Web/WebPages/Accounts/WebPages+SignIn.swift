@@ -153,7 +153,9 @@ extension WebPages {
             asksForInvitation = form.problem != nil
             if !asksForInvitation { form.hidden.append(.init(name: "invitation", value: invitation)) }
         } else if viewer.hasAccounts {
-            asksForInvitation = try await microblog.accounts.signUpRule() != .open
+            let rule = try await microblog.accounts.signUpRule()
+            asksForInvitation = !rule.isPublic
+            if rule == .approval { form.askForReason(say) }
             if asksForInvitation {
                 form.paragraphs = [say("You need an invitation. Ask for one: \(helpers(say))")] + howToAsk(say)
             }
@@ -189,6 +191,9 @@ extension WebPages {
             var profile = Profile()
             profile.displayName = entered["display_name"] ?? ""
             profile = try profile.checked()
+            if try await microblog.accounts.needsApproval(invitation: invitation) {
+                return try await apply(entered, context)
+            }
             let signedIn = try await passwords.signUp(as: name, isInvited: !invitation.isEmpty, context) {
                 _ = try await microblog.accounts.signUp(name: name, password: password, invitation: invitation)
             } then: {

@@ -14,6 +14,7 @@ enum ActivityWords {
     static func sentence(_ record: AuditRecord, _ say: Language) -> String {
         let who = String(record.who.text.prefix(64))
         return aboutPeople(record, who, String(record.about.prefix(64)), say)
+            ?? aboutDecisions(record, who, String(record.about.prefix(64)), say)
             ?? aboutThePlace(record, who, String(record.about.prefix(64)), say)
             ?? "\(who): \(record.what) \(record.about.prefix(64)) \(record.detail.prefix(200))"
     }

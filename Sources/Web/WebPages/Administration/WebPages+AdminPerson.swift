@@ -28,11 +28,7 @@ extension WebPages {
                         action: "/admin/users/\(account.name)", fields: [.init(name: "role", value: former.rawValue)]))
             }
         }
-        for (path, standing) in Self.standings {
-            routes.on(.post, "/admin/users/:name/\(path)") { context in
-                try await lookAfter(context) { try await set(standing, context, $0, $1) }
-            }
-        }
+        addDecisions(to: &routes)
         routes.on(.post, "/admin/people/:name/password") { context in
             try await lookAfter(context) { user, _ in
                 let (name, say) = (AccountName(context.parameter("name")), Self.language(context))
@@ -139,36 +135,6 @@ extension WebPages {
         ("suspend", .suspended), ("restore", .active),
     ]
 
-    /// - Parameter isReported: whether a suspension also resolves the reports about the person.
-    func set(
-        _ standing: Account.Standing, _ context: RequestContext, _ user: SignedInUser, _ form: Parameters,
-        isReported: Bool = false
-    ) async throws -> FlashMessage {
-        let (name, say) = (AccountName(context.parameter("name")), Self.language(context))
-        if name.isRemote, microblog.federation.setting != nil {
-            let notice = try await suspend(remote: name, standing == .suspended, by: user, form, say)
-            if isReported, standing == .suspended {
-                try await microblog.moderation.resolveReports(about: name, by: user)
-            }
-            return notice
-        }
-        let former = microblog.accounts.account(named: name)
-        let reason =
-            former?.standing == .suspended ? try await microblog.database.suspensionReason(of: former?.name ?? "") : ""
-        let reasonNow = form["reason"] ?? ""
-        let account =
-            isReported && standing == .suspended
-            ? try await microblog.moderation.suspend(name, by: user, reason: reasonNow)
-            : try await microblog.accounts.setStanding(standing, of: name, by: user, reason: reasonNow).account
-        let path = "/admin/users/\(account.name)"
-        return standing == .suspended
-            ? FlashMessage(
-                say("\(account.name) is suspended, and signed out everywhere."), undo: .init(action: "\(path)/restore"))
-            : FlashMessage(
-                say("\(account.name) can sign in again."),
-                undo: .init(action: "\(path)/suspend", fields: [.init(name: "reason", value: reason)]))
-    }
-
     // MARK: - The page
 
     private static let shownRecords = 20
@@ -183,33 +149,52 @@ extension WebPages {
         let (isSelf, isAdmin) = (name == user.name, user.role == .admin)
         let counts = microblog.accounts.counts(of: name)
         let since = say.date(microblog.clock.time(of: account.id))
+        let isLocal = account.remote == nil
+        let membership = isLocal ? [ActivityWords.role(account.role, say), say("here since \(since)")] : []
         let reason = account.standing == .suspended ? try await microblog.database.suspensionReason(of: name) : ""
         let records = try await microblog.database.audit(about: name, for: user, limit: Self.shownRecords)
-        let view = AdminPersonView(
-            frame: await frame(name.text, at: "/admin/people/\(name)", viewer),
+        var view = AdminPersonView(
+            frame: await frame(name.text, at: Self.moderationPath(of: name), viewer),
             tabs: adminTabs(.people, viewer),
             token: viewer.formToken,
             problem: outcome.problem, name: account.displayName ?? name.text, user: name.text,
             face: Avatar.url(of: account, isLarge: true),
             profileURL: PagePath.person(name),
-            about: [
-                ActivityWords.role(account.role, say), say("here since \(since)"), say("\(counts.posts) posts"),
-                say("\(counts.followers) followers"),
-            ].joined(separator: " · "),
+            segment: Self.segment(name), isLocal: isLocal, isLimited: microblog.decisions.isLimited(name),
+            about: (membership + [say("\(counts.posts) posts"), say("\(counts.followers) followers")]).joined(
+                separator: " · "),
             isSuspended: account.standing == .suspended, reason: reason.isEmpty ? nil : reason, isSelf: isSelf,
             canModerate: !isSelf && (account.role < user.role || isAdmin), canAdminister: !isSelf && isAdmin,
-            reasonLength: BlogLimits.suspensionReasonLength,
+            measures: measureForms(about: account, at: "/admin", say),
             roles: Account.Role.allCases.map {
                 .init(value: $0.rawValue, label: ActivityWords.role($0, say), isChosen: $0 == account.role)
             },
             hasRecords: !records.isEmpty, records: records.map { ActivityLine($0, microblog.clock, say) },
             pictures: StorageView.text(microblog.pictures.pictureUsage(of: name), say),
             logURL: isAdmin ? "\(AdminPage.log.rawValue)?person=\(PercentCoding.encode(name.text))" : nil)
+        if view.canModerate, !isLocal || !account.isStranger {
+            view.decisions = try await microblog.decisions.decisions(about: name, for: .user(user)).map {
+                DecisionView($0, microblog.clock, viewer)
+            }
+            view.notes = try await microblog.decisions.notes(about: name, for: .user(user)).map {
+                .init(
+                    id: $0.id.description, text: $0.text, author: $0.author.text,
+                    date: say.date(microblog.clock.time(of: $0.id)), canDelete: $0.canBeDeleted(by: user))
+            }
+        }
         return page(view, template: "adminperson", status: outcome.status)
     }
 }
 
 struct AdminPersonView: FramedView {
+    struct Note: Sendable {
+        var id: String
+        var text: String
+        var author: String
+        var date: String
+        var canDelete: Bool
+    }
+
     var frame: Frame
     var tabs: [PageTab]
     var token: String
@@ -218,6 +203,10 @@ struct AdminPersonView: FramedView {
     var user: String
     var face: String
     var profileURL: String?
+    /// The name as a part of a path.
+    var segment: String
+    var isLocal: Bool
+    var isLimited: Bool
     var about: String
     var isSuspended: Bool
     var reason: String?
@@ -225,7 +214,10 @@ struct AdminPersonView: FramedView {
     /// Moderators can act on people with a lower role, admins on everybody except themselves.
     var canModerate: Bool
     var canAdminister: Bool
-    var reasonLength: Int
+    var measures: [MeasureForm]
+    var decisions: [DecisionView] = []
+    var notes: [Note] = []
+    let noteLength = BlogLimits.moderatorNoteLength
     var roles: [Choice]
     var hasRecords: Bool
     /// Actions about this person, the newest first.

@@ -101,17 +101,6 @@ extension WebPages {
 
     // MARK: - Remote users on other pages
 
-    /// Blocks a remote user, or ends that. Moderators use the same buttons as for local users.
-    func suspend(
-        remote name: AccountName, _ isSuspended: Bool, by user: SignedInUser, _ form: Parameters, _ say: Language
-    ) async throws -> FlashMessage {
-        try await microblog.federationAdmin.suspend(name, isSuspended, reason: form["reason"] ?? "", by: user)
-        return FlashMessage(
-            isSuspended
-                ? say("Blocked. Everything from there is hidden, and will be deleted in 30 days.")
-                : say("\(name.text) is no longer blocked."))
-    }
-
     /// Lets a user who reports a remote user forward the report to that instance's moderators. Returns nil for local
     /// users.
     func choiceToForward(reportAbout account: Account, _ say: Language) -> FormPage.Field? {

@@ -104,6 +104,7 @@ extension SignUpRule {
     func label(_ say: Language) -> String {
         switch self {
         case .open: say("Anyone")
+        case .approval: say("Anyone, after approval")
         case .invitation: say("By invitation")
         case .closed: say("Nobody")
         }

@@ -45,6 +45,12 @@ struct NotificationSummary: Sendable {
             sentenceHTML = MessageHTML.escape(say(notice.phrase))
             return
         }
+        if let decision = microblog.decisions.decision(of: group.latest) {
+            sentenceHTML = PostView.anchor(
+                SettingsPage.moderation.rawValue, "", MessageHTML.escape(say(decision.phrase)))
+            (postURL, excerpt) = (SettingsPage.moderation.rawValue, say("Read the details"))
+            return
+        }
         sentenceHTML = group.sentenceHTML(say)
         guard group.hasProfiles, let reader = viewer.user?.name else { return }
         people = group.accounts.prefix(Self.shownFaces).map {
@@ -125,7 +131,7 @@ extension ShownNotificationGroup {
         case .poll: say("made a poll that has ended:")
         case .report: say("reported:")
         // These have a sentence of their own.
-        case .severed, .undelivered: ""
+        case .severed, .undelivered, .moderationWarning: ""
         }
     }
 }
@@ -140,7 +146,7 @@ extension BlogIndex.Notification.Kind {
         case .status, .update: "notifications"
         case .quote, .quotedUpdate: "quote"
         case .poll: "poll"
-        case .report, .severed, .undelivered: "warning"
+        case .report, .severed, .undelivered, .moderationWarning: "warning"
         }
     }
 }

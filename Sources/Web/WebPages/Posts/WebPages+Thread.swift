@@ -25,7 +25,8 @@ extension WebPages {
                 _ = try await microblog.moderation.report(
                     reported.author.name, [reported.status?.id ?? reported.id],
                     category: form["category"] ?? "",
-                    comment: form["comment"] ?? "", isForwarded: form["forward"] == "yes", as: user)
+                    comment: form["comment"] ?? "", rules: CitedRule.numbers(form.all("rule_ids")),
+                    isForwarded: form["forward"] == "yes", as: user)
             } catch { return try again(await reportForm(reported, viewer, back: Self.wayBack(form)), error) }
             let say = viewer.say
             let thanks = FlashMessage(say("Thank you. The moderators will see it."))
@@ -158,6 +159,9 @@ extension WebPages {
                         ? say("Moderators see who reported this, and \(name) is one of them.")
                         : say("Moderators see who reported this; \(name) does not."), isRequired: false, isLong: true),
             ], hidden: [("back", back ?? "")])
+        var rule = FormPage.Field(name: "rule_ids", label: say("Which rule does it break?"))
+        rule.choices = ruleChoices(say)
+        if rule.hasChoices { page.fields.insert(rule, at: 1) }
         if let choice = choiceToForward(reportAbout: reported.author, say) { page.fields.append(choice) }
         page.paragraphs = [reported.status?.original.post.excerpt(say)].compactMap { $0 }
         page.links = [.init(text: say("Cancel"), url: back ?? reported.status.map(Self.path) ?? "/")]

@@ -19,6 +19,7 @@ extension WebPages {
                 guard account.name != user.name else { throw BlogError(.invalid, "This is your own account.") }
                 _ = try await microblog.moderation.report(
                     account.name, [], category: form["category"] ?? "", comment: form["comment"] ?? "",
+                    rules: CitedRule.numbers(form.all("rule_ids")),
                     isForwarded: form["forward"] == "yes", as: user)
             } catch { return try again(await reportForm(about: account, viewer), error) }
             let say = viewer.say

@@ -188,9 +188,9 @@ extension WebPages {
                 .init(name: say("Add to a list or collection"), url: "\(path)/lists"),
                 .init(name: say("Report \("@\(account.handle)")"), url: "\(path)/report"),
             ]
-            if let role = viewer.user?.role, role >= .moderator, account.remote == nil, !account.isStranger {
+            if let role = viewer.user?.role, role >= .moderator, account.remote != nil || !account.isStranger {
                 person.links.append(
-                    .init(name: say("Moderate this account"), url: "\(AdminPage.people.rawValue)/\(name)"))
+                    .init(name: say("Moderate this account"), url: Self.moderationPath(of: name)))
             }
         }
         (person.moved, person.request) = (successor(of: account, for: viewer), request)

@@ -161,7 +161,7 @@ extension WebPages {
         let (site, rule) = (microblog.site.current, try await microblog.accounts.signUpRule())
         return WelcomeView(
             site: site.name, description: await siteDescription(viewer.say),
-            signUp: rule == .open ? "/signup" : nil, signIn: "/login")
+            signUp: rule.isPublic ? "/signup" : nil, signIn: "/login")
     }
 
     // MARK: - Beside the posts

@@ -196,7 +196,7 @@ package struct InboxService: BlogService {
         }
         let record = PersonalRecord(.heldFollower, by: followed, [.name(follower)])
         transaction.add(.takeIfAny(space: record.kind.space, .init(record.template)))
-        guard index.read({ $0.federation.isLimited(follower) && $0.followers[follower]?[followed] == nil }) else {
+        guard index.read({ $0.isLimited(follower) && $0.followers[follower]?[followed] == nil }) else {
             return false
         }
         transaction.add(record.written)

@@ -26,15 +26,51 @@ extension MastodonAPI {
         for version in ["v1", "v2"] {
             onModeration(&routes, .get, "\(version)/admin/accounts", needs: "read:accounts") { call, _ in
                 let wanted = try AccountSelection(call.parameters)
+                if wanted.isPending {
+                    let applicants = try await microblog.accounts.applicants().filter {
+                        $0.name.key.hasPrefix(wanted.name.lowercased()) && wanted.contains($0.account, in: call)
+                    }
+                    return try call.respond(Array(applicants.reversed()), \.id, call.entities.pendingAccount)
+                }
                 let people = microblog.accounts.people(like: wanted.name, limit: .max).filter {
-                    wanted.contains($0, in: call)
+                    wanted.contains($0, in: call) && (!wanted.isLimited || microblog.decisions.isLimited($0.name))
                 }
                 return try call.respond(people, \.id, call.entities.moderatedAccount)
             }
         }
         onModeration(&routes, .get, "v1/admin/accounts/:id", needs: "read:accounts") { call, _ in
-            call.respond(call.entities.moderatedAccount(try call.account()))
+            if let applicant = try await applicant(call) {
+                return call.respond(call.entities.pendingAccount(applicant))
+            }
+            return call.respond(call.entities.moderatedAccount(try call.account()))
         }
+        addAccountActions(to: &routes)
+        addApprovals(to: &routes)
+    }
+
+    private func applicant(_ call: Call) async throws -> Applicant? {
+        let id = try call.id()
+        return try await microblog.accounts.applicants().first { $0.id == id }
+    }
+
+    private func addApprovals(to routes: inout Routes) {
+        for path in ["approve", "reject"] {
+            onModeration(&routes, .post, "v1/admin/accounts/:id/\(path)", needs: "write:accounts") { call, user in
+                guard let applicant = try await applicant(call) else {
+                    _ = try call.account()
+                    throw APIError.notAllowed
+                }
+                guard path == "approve" else {
+                    try await microblog.accounts.reject(applicant, by: .user(user))
+                    return call.respond(call.entities.pendingAccount(applicant))
+                }
+                let account = try await microblog.accounts.approve(applicant, by: .user(user))
+                return call.respond(call.entities.moderatedAccount(account))
+            }
+        }
+    }
+
+    private func addAccountActions(to routes: inout Routes) {
         onModeration(&routes, .post, "v1/admin/accounts/:id/action", needs: "write:accounts") { call, user in
             try await act(on: try call.account(), call.parameters, as: user)
             return call.respond([:])
@@ -47,24 +83,17 @@ extension MastodonAPI {
                     if path == "unsuspend" { throw APIError.notAllowed }
                     return call.respond(call.entities.moderatedAccount(account))
                 }
-                guard account.remote == nil else {
-                    try await microblog.federationAdmin.suspend(account.name, false, reason: "", by: user)
-                    return call.respond(call.entities.moderatedAccount(try call.account()))
-                }
-                let changed = try await microblog.accounts.setStanding(.active, of: account.name, by: user).account
-                return call.respond(call.entities.moderatedAccount(changed))
+                try await microblog.decisions.lift(.suspension, of: account.name, by: .user(user))
+                return call.respond(call.entities.moderatedAccount(try call.account()))
             }
         }
         // No account can be marked as sensitive, so there is nothing to undo.
         onModeration(&routes, .post, "v1/admin/accounts/:id/unsensitive", needs: "write:accounts") { call, _ in
             call.respond(call.entities.moderatedAccount(try call.account()))
         }
-        // Nobody waits for approval here.
-        for path in ["approve", "reject"] {
-            onModeration(&routes, .post, "v1/admin/accounts/:id/\(path)", needs: "write:accounts") { call, _ in
-                _ = try call.account()
-                throw APIError.notAllowed
-            }
+        onModeration(&routes, .post, "v1/admin/accounts/:id/unsilence", needs: "write:accounts") { call, user in
+            try await microblog.decisions.lift(.limit, of: call.account().name, by: .user(user))
+            return call.respond(call.entities.moderatedAccount(try call.account()))
         }
         onModeration(&routes, .delete, "v1/admin/accounts/:id", needs: "write:accounts") { call, user in
             let account = try call.account()
@@ -81,30 +110,26 @@ extension MastodonAPI {
     }
 
     private func act(on account: Account, _ parameters: Parameters, as user: SignedInUser) async throws {
-        let report = try parameters.id("report_id").map(TupleID.init)
-        if let report { _ = try await microblog.moderation.openReport(report, for: user) }
-        let (type, text) = (try parameters.required("type"), parameters["text"] ?? "")
-        switch type {
-        case "suspend" where account.remote != nil:
-            try await microblog.federationAdmin.suspend(account.name, true, reason: text, by: user)
-            try await microblog.moderation.resolveReports(about: account.name, by: user)
-        case "silence" where account.remote != nil:
-            try await microblog.federationAdmin.change(
-                account.handle.text, RuleChange(.limit, comment: text.isEmpty ? nil : text), by: .user(user))
-        case "suspend", "disable":
-            // The decision is about everything that was reported.
-            _ = try await microblog.moderation.suspend(account.name, by: user, reason: text)
-        case "none":
-            guard text.trimmed.isEmpty else {
-                throw APIError.invalid(
-                    "warnings are not supported. Write to the user, or leave out 'text' to resolve the report")
-            }
-            if let report { try await microblog.moderation.resolve(report: report, by: user) }
-        case "silence", "sensitive":
-            throw APIError.invalid(
-                "only remote accounts can be limited. Delete single posts, or suspend the account")
-        default: throw APIError.invalid("'type' is none or suspend, and not '\(type.prefix(32))'")
+        let kinds: [String: Decision.Kind] = [
+            "none": .warning, "silence": .limit, "disable": .suspension, "suspend": .suspension,
+        ]
+        let type = try parameters.required("type")
+        guard let kind = kinds[type] else {
+            throw APIError.invalid("'type' is none, silence, disable or suspend, and not '\(type.prefix(32))'")
         }
+        var measure = try Measure(kind, text: parameters["text"] ?? "", parameters)
+        // Without a message, `none` only resolves the report.
+        let isDismissal = kind == .warning && measure.text.trimmed.isEmpty && measure.rules.isEmpty
+        let id = try parameters.id("report_id").map(TupleID.init)
+        if let id {
+            let report = try await microblog.moderation.openReport(id, for: user)
+            if !parameters.has("rule_ids") { measure.rules = microblog.site.current.numbers(of: report.rules) }
+        }
+        if !isDismissal {
+            try await microblog.decisions.decide(
+                measure, about: account.name, by: .user(user), resolvingReports: kind.lasts)
+        }
+        if let id, !kind.lasts { try await microblog.moderation.resolve(report: id, by: user) }
     }
 }
 
@@ -112,6 +137,8 @@ extension MastodonAPI {
 private struct AccountSelection {
     /// The beginning of the user name.
     var name: String
+    var isPending: Bool
+    var isLimited: Bool
     private var displayName: String
     private var standing: Account.Standing?
     private var roles: Set<String>?
@@ -121,6 +148,8 @@ private struct AccountSelection {
         func value(_ name: String) -> String { (parameters[name] ?? "").trimmed }
         (name, displayName) = (value("username"), value("display_name"))
         let status = value("status")
+        isPending = parameters.flag("pending") || status == "pending"
+        isLimited = parameters.flag("silenced") || status == "silenced"
         if parameters.flag("active") || status == "active" { standing = .active }
         if parameters.flag("suspended") || status == "suspended" { standing = .suspended }
         let ids = parameters.all("role_ids")
@@ -132,7 +161,7 @@ private struct AccountSelection {
         isNobody =
             parameters.flag("remote") || value("origin") == "remote"
             || ["by_domain", "email", "ip", "invited_by"].contains { !value($0).isEmpty }
-            || ["pending", "disabled", "silenced", "sensitized"].contains { parameters.flag($0) || status == $0 }
+            || ["disabled", "sensitized"].contains { parameters.flag($0) || status == $0 }
     }
 
     func contains(_ account: Account, in call: MastodonAPI.Call) -> Bool {

@@ -33,11 +33,10 @@ extension MastodonAPI {
         }
         onModeration(&routes, .put, "\(path)/:id", needs: "write:reports") { call, user in
             let id = try call.id()
-            guard let category = call.parameters["category"], !category.isEmpty else {
-                return try await show(try await microblog.moderation.openReport(id, for: user), call)
-            }
+            let category = call.parameters["category"].flatMap { $0.isEmpty ? nil : $0 }
+            let rules = call.parameters.has("rule_ids") ? try CitedRule.numbers(call.parameters.all("rule_ids")) : nil
             return try await show(
-                try await microblog.moderation.setCategory(category, ofReport: id, by: user), call)
+                try await microblog.moderation.classify(report: id, category: category, rules: rules, by: user), call)
         }
         for (action, isSet) in [("assign_to_self", true), ("unassign", false)] {
             onModeration(&routes, .post, "\(path)/:id/\(action)", needs: "write:reports") { call, user in
@@ -49,7 +48,8 @@ extension MastodonAPI {
         onModeration(&routes, .post, "\(path)/:id/resolve", needs: "write:reports") { call, user in
             let report = try await microblog.moderation.openReport(try call.id(), for: user)
             try await microblog.moderation.resolve(report: report.id, by: user)
-            return try await show(report, call, isResolved: true)
+            let resolved = try await microblog.moderation.allReports(isResolved: true, for: user)
+            return try await show(resolved.first { $0.id == report.id } ?? report, call, isResolved: true)
         }
         onModeration(&routes, .post, "\(path)/:id/reopen", needs: "write:reports") { call, user in
             let id = try call.id()

@@ -21,16 +21,7 @@ extension MastodonAPI {
             return change
         }
         add("domain_allows", to: &routes, isForAllowed: true, Self.allowedServer) { _, _ in RuleChange(.allow) }
-        onModeration(&routes, .post, "v1/admin/accounts/:id/unsilence", needs: "write:accounts") { call, user in
-            let account = try call.account()
-            // Local users are never limited. A rule for the whole instance stays.
-            if account.remote != nil,
-                try await microblog.federationAdmin.rule(for: account.handle.text)?.rule.kind == .limit
-            {
-                try await microblog.federationAdmin.removeRule(for: account.handle.text, by: user)
-            }
-            return call.respond(call.entities.moderatedAccount(account))
-        }
+
     }
 
     /// - Parameter change: makes a change of the parameters. Its second argument is the present rule, if there is one.

@@ -49,42 +49,43 @@ extension WebPages {
             }
         }
         routes.on(.post, "/moderation/posts/:id/delete") { try await deleteReported($0) }
-        for (path, standing) in Self.standings {
-            routes.on(.post, "/moderation/users/:name/\(path)") { context in
-                try await moderate(context) { try await decide(standing, context, $0, $1) }
-            }
-        }
+        onPage(&routes, ModerationTab.resolved.rawValue, needs: .moderator) { try await resolvedPage($0, $1, $2) }
+        addDecisionsAboutReports(to: &routes)
+        addAppeals(to: &routes)
+        addApplicants(to: &routes)
     }
 
     /// Deletes a post from the page with reports, or from the menu of any post.
     private func deleteReported(_ context: RequestContext) async throws -> Response {
         let (id, say) = (try Self.postID(context), Self.language(context))
         return try await moderate(context) { user, form in
-            try await microblog.posts.delete(id, canUndo: true, as: user)
+            try await microblog.posts.delete(
+                id, canUndo: true, rules: CitedRule.numbers(form.all("rule_ids")), as: user)
             return try await undoNotice(say("The post is deleted."), of: id, form, as: user)
         }
     }
 
-    /// Suspends a reported person, which also resolves the reports about them, or lifts the suspension. Undo reopens the reports.
-    private func decide(
-        _ standing: Account.Standing, _ context: RequestContext, _ user: SignedInUser, _ form: Parameters
-    ) async throws -> FlashMessage {
-        var notice = try await set(standing, context, user, form, isReported: true)
-        let name = AccountName(context.parameter("name"))
-        let reported = microblog.accounts.account(named: name)?.name ?? name
-        if standing == .suspended {
-            let say = Self.language(context)
-            notice.text += " " + say("All reports about \(reported) have been resolved.")
-            notice.undo = .init(
-                action: "/moderation/users/\(reported)/restore", fields: [.init(name: "reopen", value: "yes")])
-        } else if form.flag("reopen") {
-            do {
-                try await microblog.moderation.reopenReports(about: reported, by: user)
-            } catch let problem as BlogError where problem.kind == .notFound {
-                // There were no reports, or it is too late to reopen them.
+    /// A decision about a reported person resolves the reports about them. Undo reopens the reports.
+    private func addDecisionsAboutReports(to routes: inout Routes) {
+        for (path, kind) in Self.measures {
+            routes.on(.post, "/moderation/users/:name/\(path)") { context in
+                try await moderate(context) { try await decide(kind, context, $0, $1, isReported: true) }
             }
         }
-        return notice
+        for (path, kind) in Self.lifts {
+            routes.on(.post, "/moderation/users/:name/\(path)") { context in
+                try await moderate(context) { user, form in
+                    let notice = try await lift(kind, context, user)
+                    guard form.flag("reopen") else { return notice }
+                    do {
+                        try await microblog.moderation.reopenReports(about: person(context).name, by: user)
+                    } catch let problem as BlogError where problem.kind == .notFound {
+                        // There were no reports, or it is too late to reopen them.
+                    }
+                    return notice
+                }
+            }
+        }
     }
 
     private static func reportID(_ context: RequestContext) throws(APIError) -> TupleID {
@@ -118,13 +119,43 @@ extension WebPages {
             let reports = found.filter { $0.name == name }
             people.append(try await person(name, reports, viewer, user))
         }
-        let view = ModerationView(
-            frame: await frame(say("Reports"), at: "/moderation", viewer),
-            tabs: AdminPage.tabs(.reports, viewer, reports: microblog.moderation.openReports(for: user)),
-            token: viewer.formToken,
-            problem: outcome.problem, reasonLength: BlogLimits.suspensionReasonLength, people: people,
-            nextURL: next.map { "/moderation?after=\($0)" })
+        var view = await moderationView(.reports, viewer, user, outcome)
+        (view.people, view.nextURL) = (people, next.map { "/moderation?after=\($0)" })
+        if people.isEmpty { view.emptyText = say("No open reports.") }
         return page(view, template: "moderation", status: outcome.status)
+    }
+
+    private static let shownResolvedReports = 20
+
+    /// The resolved reports, newest first: all, or those about one person.
+    private func resolvedPage(_ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser) async throws
+        -> Response
+    {
+        let (query, say) = (try context.query(allowing: "before", "person"), viewer.say)
+        let (before, name) = (query["before"].flatMap(UInt64.init) ?? .max, query["person"] ?? "")
+        let found = try await microblog.moderation.allReports(isResolved: true, for: user).filter {
+            $0.id.rawValue < before && (name.isEmpty || $0.name.text == name)
+        }
+        let shown = found.prefix(Self.shownResolvedReports)
+        var view = await moderationView(.resolved, viewer, user, .none)
+        for report in shown where !view.people.contains(where: { $0.user == report.name.text }) {
+            let reports = shown.filter { $0.name == report.name }
+            var person = try await person(report.name, reports, viewer, user)
+            for (place, report) in reports.enumerated() {
+                let record = try await microblog.moderation.resolution(of: report)
+                person.reports[place].resolution =
+                    record.map { say("Resolved by \($0.who) on \(say.date(microblog.clock.time(of: $0.id)))") }
+                    ?? say("Resolved")
+            }
+            (person.measures, person.hasSeveral, person.canSuspend) = ([], false, false)
+            person.lacksPosts = person.posts.count < Set(reports.flatMap(\.posts)).count
+            view.people.append(person)
+        }
+        if found.isEmpty { view.emptyText = say("No resolved reports.") }
+        if found.count > shown.count, let last = shown.last {
+            view.olderURL = "\(ModerationTab.resolved.rawValue)?before=\(last.id)&person=\(PercentCoding.encode(name))"
+        }
+        return page(view, template: "moderation")
     }
 
     private func person(
@@ -132,13 +163,18 @@ extension WebPages {
     ) async throws -> ModerationView.Person {
         let (say, account) = (viewer.say, microblog.accounts.account(named: name))
         let records = try await microblog.database.audit(about: name, limit: Limits.pageTuples)
+        let canSuspend = account.map { $0.name != user.name && ($0.role < user.role || user.role == .admin) } ?? false
+        let cited = reports.flatMap(\.rules)
+        let rules = account?.remote == nil ? ruleChoices(say, cited: cited) : []
         return .init(
             name: account?.displayName ?? String(name.text.prefix(64)), user: name.text,
             face: Avatar.url(named: name, account),
-            url: account.flatMap { $0.remote == nil ? "/admin/people/\($0.name)" : PagePath.person($0.name) },
-            history: Self.history(records, say),
-            isRemote: account?.remote != nil, isSuspended: account?.standing == .suspended,
-            canSuspend: account.map { $0.name != user.name && ($0.role < user.role || user.role == .admin) } ?? false,
+            url: account.map { Self.moderationPath(of: $0.name) }, segment: Self.segment(name),
+            history: Self.history(records, say), isLimited: microblog.decisions.isLimited(name),
+            isSuspended: account?.standing == .suspended,
+            canSuspend: canSuspend,
+            measures: account.map { measureForms(about: $0, at: "/moderation", cited: cited, say) } ?? [],
+            hasRules: !rules.isEmpty, rules: rules,
             hasSeveral: reports.count > 1,
             reports: reports.map { report in
                 let time = microblog.clock.time(of: report.id)
@@ -149,6 +185,7 @@ extension WebPages {
                         : report.server.map { say("from the moderators of \($0.prefix(64))") }
                             ?? say("from \(report.reporter)"),
                     comment: report.comment.isEmpty ? nil : report.comment,
+                    citations: report.rules.map { say("Rule: \($0.text)") },
                     iso: Timestamp.iso8601(milliseconds: time),
                     relative: say.time(time, now: microblog.clock.now))
             },
@@ -191,9 +228,11 @@ extension WebPages {
     private static func history(_ records: [AuditRecord], _ say: Language) -> String {
         func count(_ what: String) -> Int { records.count { $0.what == what } }
         let (resolved, suspended) = (max(0, count("resolve") - count("reopen")), count("suspend"))
-        let deleted = count("delete")
+        let (deleted, warnings) = (count("delete"), count("warn") - count("withdraw warning"))
+        let notes = count("note") - count("delete note")
         let parts = [
             resolved > 0 ? say("\(resolved) earlier reports") : nil,
+            warnings > 0 ? say("warnings: \(warnings)") : nil, notes > 0 ? say("notes: \(notes)") : nil,
             suspended > 0 ? say("suspended \(suspended) times") : nil,
             deleted > 0 ? say("\(deleted) posts deleted by moderators") : nil,
         ].compactMap { $0 }
@@ -214,8 +253,21 @@ struct ModerationView: FramedView {
         var category: String
         var reporter: String
         var comment: String?
+        var citations: [String]
         var iso: String
         var relative: String
+        /// Who resolved the report, and when; nil while it is open.
+        var resolution: String?
+    }
+
+    struct Applicant: Sendable {
+        var id: String
+        var user: String
+        var name: String
+        var reason: String
+        var iso: String
+        var relative: String
+        var isChosen: Bool
     }
 
     struct ReportedPost: Sendable {
@@ -233,24 +285,37 @@ struct ModerationView: FramedView {
         var face: String
         /// Nil if the person has no account.
         var url: String?
+        /// The name as a part of a path.
+        var segment: String
         var history: String
-        /// Whether the account is on another instance. Then the person never signs in here.
-        var isRemote: Bool
+        var isLimited: Bool
         var isSuspended: Bool
         /// Moderators can suspend people with a lower role, admins everybody except themselves.
         var canSuspend: Bool
+        var measures: [MeasureForm]
+        var hasRules: Bool
+        /// The rules that the deletion of a post can name.
+        var rules: [Choice]
         var hasSeveral: Bool
         var reports: [Report]
         var posts: [ReportedPost]
+        /// Whether posts of resolved reports are gone.
+        var lacksPosts = false
     }
 
     var frame: Frame
+    var heading: String
     var tabs: [PageTab]
+    var lists: [PageTab]
     var token: String
     var problem: String?
-    var reasonLength: Int
+    var emptyText: String?
     /// The person who was reported first comes first.
-    var people: [Person]
+    var people: [Person] = []
+    var appeals: [DecisionView] = []
+    var hasApplicants = false
+    var applicants: [Applicant] = []
+    var olderURL: String?
     /// The address of the page with later reports.
     var nextURL: String?
 }

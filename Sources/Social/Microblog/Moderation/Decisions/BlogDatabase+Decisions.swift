@@ -1,0 +1,90 @@
+import Foundation
+import Localization
+import TupleSpace
+
+/// The parts of decisions that sessions, accounts and posts need.
+extension BlogDatabase {
+    /// The decisions as the cluster has them, newest first.
+    /// - Parameter name: nil for all accounts.
+    func decisions(about name: AccountName?) async throws -> [Decision] {
+        try await server.readAllPages(
+            Decision.template(about: name), from: BlogSpaces.reports, consistency: .linearizable
+        )
+        .compactMap(Decision.init).sorted { $0.id > $1.id }
+    }
+
+    func decisionsInForce(_ kind: Decision.Kind, about name: AccountName) async throws -> [Decision] {
+        try await decisions(about: name).filter { $0.kind == kind && $0.isInForce }
+    }
+
+    /// Whom people can ask about a decision: the site's contact, or else its first admins.
+    package var moderationContact: String {
+        index.read { state in
+            let contact = state.settings.site.site.contact
+            guard contact.isEmpty else { return contact }
+            return state.accounts.values.filter { $0.role == .admin && $0.standing == .active }.sorted { $0.id < $1.id }
+                .prefix(3).map { "@\($0.name)" }.joined(separator: ", ")
+        }
+    }
+
+    /// The explanation for a suspended person who has proved who they are.
+    func refusal(ofSuspended name: AccountName) async throws -> BlogError {
+        let decision = try await decisionsInForce(.suspension, about: name).first
+        let reason = if let decision { decision.text } else { try await suspensionReason(of: name) }
+        var parts = [Phrase("This account is suspended.")]
+        if !reason.isEmpty { parts.append(Phrase("The reason: \(reason.sentence)")) }
+        if let decision {
+            parts += decision.terms
+            if let appeal = decision.appeal {
+                parts.append(
+                    decision.hasOpenAppeal ? Phrase("Your appeal is waiting for the moderators.") : decision.phrase)
+                if !appeal.answer.isEmpty { parts.append(Phrase(verbatim: appeal.answer.sentence)) }
+            }
+        }
+        var refusal = BlogError(.notAllowed, withContact(parts))
+        refusal.canAppeal = knowsRichPosts && decision?.appeal == nil
+        return refusal
+    }
+
+    /// Joins sentences, and adds whom to ask.
+    func withContact(_ sentences: [Phrase]) -> Phrase {
+        let contact = moderationContact
+        let all = sentences + (contact.isEmpty ? [] : [Phrase("If you have questions, ask: \(contact)")])
+        return all.dropFirst().reduce(all[0]) { (text: Phrase, next: Phrase) -> Phrase in "\(text) \(next)" }
+    }
+
+    // MARK: - Deleted posts
+
+    /// The steps that tell a local author that a moderator deleted their post.
+    func steps(
+        toTellOfDeleting post: Post, rules: [Int], by moderator: AccountName
+    ) async throws -> [Transaction.Step] {
+        guard knowsRichPosts, index.read({ $0.accounts[post.user.key]?.name == post.user }) else { return [] }
+        var decision = Decision(.deletedPost, about: post.user, by: moderator)
+        decision.rules = try await cite(rules: rules)
+        decision.post = post.id
+        decision.excerpt = PostRules.plain(
+            message: String(post.message.unicodeScalars.prefix(BlogLimits.deletedExcerptLength)))
+        return [decision.written]
+    }
+
+    /// The steps that remove that notice when the post is restored.
+    func steps(toForgetDeleting post: TupleID, of author: AccountName) async throws -> [Transaction.Step] {
+        try await decisions(about: author).filter { $0.post == post }.map(\.removal)
+    }
+}
+
+extension Decision {
+    /// The rules and the end, for places that show only text.
+    package var terms: [Phrase] {
+        let cited = rules.map { Phrase("Rule: \($0.text.sentence)") }
+        guard let until else { return cited }
+        return cited + [Phrase("It ends on \(Self.text(ofTime: until)).")]
+    }
+
+    /// For example `2027-01-03 18:45 UTC`.
+    package static func text(ofTime milliseconds: UInt64) -> String {
+        let text = Date(timeIntervalSince1970: Double(milliseconds / 1_000)).description
+        return "\(text.prefix(16)) UTC"
+    }
+}

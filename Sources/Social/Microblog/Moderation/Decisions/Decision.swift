@@ -1,0 +1,133 @@
+import Localization
+import TupleSpace
+
+/// A moderator's action against an account, with its appeal: `("decision", name, map)` in `BlogSpaces.reports`.
+/// All times are milliseconds since 1970.
+package struct Decision: Equatable, Sendable, Identifiable {
+    package enum Kind: String, Sendable {
+        case warning
+        /// Only followers get the account's posts and notifications. Mastodon calls this `silence`.
+        case limit
+        case suspension
+        case deletedPost = "deleted post"
+
+        /// Whether the effect continues until the decision ends.
+        package var lasts: Bool { self == .limit || self == .suspension }
+    }
+
+    /// The id of the decision's first tuple. The answer to an appeal writes a new tuple, to notify the person again.
+    package internal(set) var id = TupleID(0)
+    package var name: AccountName
+    package var kind: Kind
+    /// Only the staff learns this name.
+    package var moderator: AccountName
+    /// The moderator's message to the person.
+    package var text = ""
+    package var rules: [CitedRule] = []
+    /// The time at which the decision ends by itself.
+    package var until: UInt64?
+    /// The time at which it expired, or was lifted, withdrawn or replaced.
+    package var ended: UInt64?
+    package var appeal: Appeal?
+    /// The deleted post, and the beginning of its text.
+    package var post: TupleID?
+    package var excerpt = ""
+    /// The id of the first limit that this one continues.
+    var since: UInt64?
+    /// The fields as they were read. A change fails if the tuple no longer has them.
+    private(set) var stored: [Value] = []
+
+    init(_ kind: Kind, about name: AccountName, by moderator: AccountName) {
+        (self.kind, self.name, self.moderator) = (kind, name, moderator)
+    }
+
+    package var isInForce: Bool { kind.lasts && ended == nil }
+    package var hasOpenAppeal: Bool { appeal?.state == .pending }
+
+    package func canAppeal(_ clock: ClusterClock) -> Bool {
+        let deadline = clock.time(of: id) + UInt64(BlogLimits.appealDays) * BlogIndex.State.day
+        return appeal == nil && ended == nil && (kind.lasts || clock.now < deadline)
+    }
+
+    /// The latest news about the decision, for the person whom it concerns.
+    package var phrase: Phrase {
+        switch (appeal?.state, kind) {
+        case (.approved?, _): Phrase("Your appeal was approved.")
+        case (.rejected?, _): Phrase("Your appeal was rejected.")
+        case (_, .warning): Phrase("The moderators have sent you a warning.")
+        case (_, .limit): Phrase("The moderators have limited your account.")
+        case (_, .suspension): Phrase("The moderators have suspended your account.")
+        case (_, .deletedPost): Phrase("The moderators have deleted one of your posts.")
+        }
+    }
+
+    // MARK: - The tuple
+
+    private static let tag = "decision"
+
+    static func template(about name: AccountName?) -> Template { .strings(tag, name?.text, nil) }
+
+    init?(_ tuple: StoredTuple) {
+        let fields = tuple.tuple.fields
+        guard fields.count == 3, fields[0].text == Self.tag, let name = fields[1].name, let entries = fields[2].entries,
+            let kind = entries["kind"]?.text.flatMap(Kind.init)
+        else { return nil }
+        self.init(kind, about: name, by: entries["by"]?.name ?? "")
+        (id, stored) = (entries["id"]?.id.map(TupleID.init) ?? tuple.id, fields)
+        (text, excerpt) = (entries["text"]?.text ?? "", entries["excerpt"]?.text ?? "")
+        (until, ended, since) = (entries["until"]?.id, entries["ended"]?.id, entries["since"]?.id)
+        post = entries["post"]?.id.map(TupleID.init)
+        appeal = entries["appeal"].flatMap(Appeal.init)
+        if case .list(let list)? = entries["rules"] { rules = list.compactMap(CitedRule.init) }
+    }
+
+    var fields: [Value] {
+        func number(_ number: UInt64?) -> Value? { number.map { .id($0) } }
+        let map = Value.map([
+            "id": number(id.rawValue == 0 ? nil : id.rawValue), "kind": .string(kind.rawValue), "by": .name(moderator),
+            "text": .string(text), "rules": .list(rules.map(\.value)), "until": number(until), "ended": number(ended),
+            "since": number(since), "post": number(post?.rawValue), "excerpt": post == nil ? nil : .string(excerpt),
+            "appeal": appeal?.value,
+        ])
+        return [.string(Self.tag), .name(name), map]
+    }
+
+    var written: Transaction.Step { .write(fields, to: BlogSpaces.reports) }
+    var removal: Transaction.Step { .take(space: BlogSpaces.reports, .init(exactly: stored)) }
+}
+
+/// A person's request to take a decision back. Each decision can have one.
+package struct Appeal: Equatable, Sendable {
+    package enum State: String, Sendable {
+        case pending, approved, rejected
+    }
+
+    package var text: String
+    package var state = State.pending
+    package var answer = ""
+
+    fileprivate var value: Value {
+        .map(["text": .string(text), "state": .string(state.rawValue), "answer": .string(answer)])
+    }
+}
+
+extension Appeal {
+    fileprivate init?(_ value: Value) {
+        guard let entries = value.entries, let state = entries["state"]?.text.flatMap(State.init) else { return nil }
+        self.init(text: entries["text"]?.text ?? "", state: state, answer: entries["answer"]?.text ?? "")
+    }
+}
+
+extension BlogTransaction {
+    /// Saves a changed decision, without a new notification.
+    mutating func save(_ decision: Decision) {
+        replace(Template(exactly: decision.stored), in: BlogSpaces.reports, with: decision.fields)
+    }
+
+    mutating func end(_ decisions: [Decision], at time: UInt64) {
+        for var decision in decisions {
+            decision.ended = time
+            save(decision)
+        }
+    }
+}

@@ -1,0 +1,72 @@
+import TupleSpace
+
+/// The decisions and the applicants in the index.
+struct ModerationTable: Sendable {
+    /// By tuple id, which is also the id of the notification.
+    private(set) var decisions: [UInt64: Decision] = [:]
+    /// The ends of the timed decisions that are in force, by tuple id.
+    private(set) var ends: [UInt64: UInt64] = [:]
+    /// The authors of open appeals, by tuple id.
+    private(set) var appeals: [UInt64: AccountName] = [:]
+    /// By account and tuple id, the id since which a limit is in force.
+    private(set) var limits: [AccountName: [UInt64: UInt64]] = [:]
+    /// By tuple id.
+    fileprivate(set) var applicants: [UInt64: Applicant] = [:]
+
+    fileprivate mutating func change(_ decision: Decision, _ id: UInt64, isPresent: Bool) {
+        let isInForce = isPresent && decision.isInForce
+        decisions[id] = isPresent ? decision : nil
+        ends[id] = isInForce ? decision.until : nil
+        appeals[id] = isPresent && decision.hasOpenAppeal ? decision.name : nil
+        guard decision.kind == .limit else { return }
+        limits[decision.name, default: [:]][id] = isInForce ? decision.since ?? decision.id.rawValue : nil
+        if limits[decision.name]?.isEmpty == true { limits[decision.name] = nil }
+    }
+}
+
+extension BlogIndex.State {
+    /// Applies a decision or an applicant, and ignores other tuples.
+    mutating func change(moderation stored: StoredTuple, isPresent: Bool) {
+        let id = stored.id.rawValue
+        if let applicant = Applicant(stored) { moderation.applicants[id] = isPresent ? applicant : nil }
+        guard let decision = Decision(stored) else { return }
+        let (name, isNew) = (decision.name, moderation.decisions[id] == nil)
+        moderation.change(decision, id, isPresent: isPresent)
+        if !isPresent {
+            retract(name, id)
+        } else if isNew {
+            notify(name, .init(id: id, kind: .moderationWarning, from: name))
+        }
+        guard decision.kind == .limit else { return }
+        knownConversations.forgetAll()
+        // The inbox holds the follows of remote accounts, because their instances wait for an answer.
+        if !name.isRemote { holdFollows(by: name, above: moderation.limits[name]?.values.min()) }
+    }
+
+    /// Whether a moderator or a rule for an instance limits the account.
+    func isLimited(_ name: AccountName) -> Bool { moderation.limits[name] != nil || federation.isLimited(name) }
+
+    /// Whether a moderator may answer a person's appeals, and read the notes about them.
+    func mayDecide(about name: AccountName, _ moderator: Account) -> Bool {
+        name != moderator.name && handlesReports(about: name, moderator)
+    }
+}
+
+/// The numbers of items that wait for a moderator.
+package struct ModerationQueue: Sendable {
+    package var reports = 0
+    package var appeals = 0
+    package var applicants = 0
+}
+
+extension ModerationService {
+    package func queue(for user: SignedInUser) -> ModerationQueue {
+        guard user.role >= .moderator else { return ModerationQueue() }
+        return index.read { state in
+            ModerationQueue(
+                reports: state.openReports.values.count { state.handlesReports(about: $0.about, user.account) },
+                appeals: state.moderation.appeals.values.count { state.mayDecide(about: $0, user.account) },
+                applicants: state.moderation.applicants.count)
+        }
+    }
+}

@@ -1,0 +1,61 @@
+import Localization
+import TupleSpace
+
+/// A note about an account, which only the staff reads: `("note", name, map)` in `BlogSpaces.reports`.
+package struct ModeratorNote: Sendable, Identifiable {
+    package var id: TupleID
+    package var author: AccountName
+    package var text: String
+    fileprivate var fields: [Value]
+
+    fileprivate static let tag = "note"
+
+    static func template(about name: AccountName) -> Template { .strings(tag, name.text, nil) }
+
+    fileprivate init?(_ stored: StoredTuple) {
+        guard let entries = stored.tuple.fields.last?.entries, let author = entries["by"]?.name,
+            let text = entries["text"]?.text
+        else { return nil }
+        (id, self.author, self.text, fields) = (stored.id, author, text, stored.tuple.fields)
+    }
+
+    package func canBeDeleted(by user: SignedInUser) -> Bool { author == user.name || user.role == .admin }
+}
+
+extension DecisionService {
+    /// The oldest first. Nobody reads the notes about themselves.
+    package func notes(about name: AccountName, for staff: Administrator) async throws -> [ModeratorNote] {
+        let template = ModeratorNote.template(about: try await subject(name, of: staff).name)
+        return try await server.readAllPages(template, from: BlogSpaces.reports).compactMap(ModeratorNote.init)
+    }
+
+    package func addNote(_ text: String, about name: AccountName, by staff: Administrator) async throws {
+        // An older server would leave the notes behind when it deletes the account.
+        try await requireUpgrade(for: staff)
+        let name = try await subject(name, of: staff).name
+        let text = try ModerationText.checked(text, upTo: BlogLimits.moderatorNoteLength, isRequired: true)
+        guard try await notes(about: name, for: staff).count < BlogLimits.moderatorNotes else {
+            throw BlogError(
+                .tooMany, "An account can have \(BlogLimits.moderatorNotes) notes. Delete an old one first.")
+        }
+        let fields: [Value] = [
+            .string(ModeratorNote.tag), .name(name), .map(["by": .name(staff.name), "text": .string(text)]),
+        ]
+        try await commit(
+            BlogTransaction(
+                by: staff, atLeast: .moderator,
+                [.write(fields, to: BlogSpaces.reports), .auditEntry("note", staff.name, name)]))
+    }
+
+    package func deleteNote(_ id: TupleID, about name: AccountName, by user: SignedInUser) async throws {
+        guard let note = try await notes(about: name, for: .user(user)).first(where: { $0.id == id }) else {
+            throw Self.hasChanged
+        }
+        guard note.canBeDeleted(by: user) else { throw BlogError.needs(.admin) }
+        let steps: [Transaction.Step] = [
+            .take(space: BlogSpaces.reports, .init(exactly: note.fields)),
+            .auditEntry("delete note", user.name, note.fields[1].name ?? name),
+        ]
+        try await commit(BlogTransaction(for: user, atLeast: .moderator, steps))
+    }
+}

@@ -1,0 +1,79 @@
+import Localization
+import Microblog
+import TupleSpace
+import WebBasics
+
+/// A decision with its appeal, for `decision.mustache`.
+struct DecisionView: Sendable {
+    struct End: Sendable {
+        var label: String
+        var iso: String
+        var time: String
+    }
+
+    var id: String
+    var heading: String
+    var iso: String
+    var relative: String
+    var subject: String
+    /// The next two are only for the staff.
+    var subjectURL: String?
+    var moderator: String?
+    var isInForce: Bool
+    var effect: String?
+    var message: String?
+    var citations: [String]
+    var deletedText: String?
+    var end: End?
+    var appealText: String?
+    var appealState: String?
+    var appealAnswer: String?
+    var canAppeal: Bool
+    var canAnswer: Bool
+    var canWithdraw: Bool
+    let appealLength = BlogLimits.appealLength
+    let answerLength = BlogLimits.suspensionReasonLength
+    var token: String
+
+    init(_ decision: Decision, _ clock: ClusterClock, _ viewer: Viewer) {
+        func shown(_ text: String?) -> String? { text?.isEmpty == false ? text : nil }
+        let (say, time, isOwn) = (viewer.say, clock.time(of: decision.id), viewer.user?.name == decision.name)
+        (id, subject, token) = (decision.id.description, decision.name.text, viewer.formToken)
+        (iso, relative) = (Timestamp.iso8601(milliseconds: time), say.time(time, now: clock.now))
+        heading =
+            switch decision.kind {
+            case .warning: say("Warning")
+            case .limit: say("Account limited")
+            case .suspension: say("Account suspended")
+            case .deletedPost: say("Post deleted")
+            }
+        (isInForce, message) = (decision.isInForce, shown(decision.text))
+        citations = decision.rules.map { say("Rule: \($0.text)") }
+        (canAppeal, canAnswer) = (isOwn && decision.canAppeal(clock), !isOwn && decision.hasOpenAppeal)
+        canWithdraw = !isOwn && decision.kind == .warning && decision.ended == nil && !decision.hasOpenAppeal
+        if !isOwn {
+            (subjectURL, moderator) = (WebPages.moderationPath(of: decision.name), shown(decision.moderator.text))
+        }
+        if isOwn, isInForce, decision.kind == .limit { effect = Self.effectOfLimit(say) }
+        // The post may have been private, so the staff reads it only if its author appeals.
+        if isOwn || decision.appeal != nil { deletedText = shown(decision.excerpt) }
+        if let time = decision.ended ?? decision.until {
+            let label = isInForce ? say("Ends:") : decision.kind.lasts ? say("Ended:") : say("Withdrawn:")
+            end = End(label: label, iso: Timestamp.iso8601(milliseconds: time), time: Decision.text(ofTime: time))
+        }
+        guard let appeal = decision.appeal else { return }
+        (appealText, appealAnswer) = (appeal.text, shown(appeal.answer))
+        appealState =
+            switch appeal.state {
+            case .pending: say("Appeal waiting")
+            case .approved: say("Appeal approved")
+            case .rejected: say("Appeal rejected")
+            }
+    }
+
+    static func effectOfLimit(_ say: Language) -> String {
+        say(
+            "Only followers see the account’s posts in timelines and searches. Other people must accept its notifications and follows first."
+        )
+    }
+}

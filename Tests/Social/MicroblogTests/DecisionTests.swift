@@ -1,0 +1,202 @@
+@testable import Microblog
+import Testing
+import TupleSpace
+
+@Suite("Moderators' decisions")
+struct DecisionTests {
+    private static let day = BlogIndex.State.day
+    private let staff = Administrator.operator("a test")
+
+    @Test("a timed suspension ends by itself with posts and follows intact, unless a later one has replaced it")
+    func timedSuspension() async throws {
+        try await TestMicroblog.use { test in
+            let blog = test.microblog
+            _ = try await blog.posts.post(.init(message: "hello"), as: try await test.signIn("bob"))
+            try await blog.relationships.relate("bob", .follow, true, as: try await test.signIn("carol"))
+            func publicPosts() -> Int { blog.index.read { $0.everything(for: nil, StatusPage(limit: 9)).ids.count } }
+            for name in ["bob", "mallory"] as [AccountName] {
+                try await blog.decisions.decide(Measure(.suspension, days: 3), about: name, by: staff)
+            }
+            try await blog.decisions.decide(Measure(.suspension), about: "mallory", by: staff)
+            try await blog.decisions.endDecisions(at: blog.clock.now + 2 * Self.day)
+            await expectProblem(.notAllowed) { _ = try await test.signIn("bob") }
+            #expect(publicPosts() == 0)
+
+            // Two servers do this at once.
+            async let other: Void = blog.decisions.endDecisions(at: blog.clock.now + 4 * Self.day)
+            try await blog.decisions.endDecisions(at: blog.clock.now + 4 * Self.day)
+            try await other
+            _ = try await test.signIn("bob")
+            #expect(publicPosts() == 1 && blog.relationships.relationship(of: "carol", to: "bob").isFollowing)
+            #expect(try await blog.database.audit(limit: 99).filter { $0.what == "expiry" }.count == 1)
+            await expectProblem(.notAllowed) { _ = try await test.signIn("mallory") }
+
+            try await blog.decisions.prune(at: blog.clock.now + 400 * Self.day)
+            #expect(try await blog.database.decisions(about: nil).map(\.name) == ["mallory"])
+            _ = try await blog.accounts.change("mallory", byOperator: "a test", standing: .active)
+            #expect(try await blog.database.decisionsInForce(.suspension, about: "mallory").isEmpty)
+        }
+    }
+
+    @Test("a limited user reaches only followers, and new follows wait, also at a server that starts later")
+    func limit() async throws {
+        try await TestMicroblog.use { test in
+            let (blog, mallory, bob) = (test.microblog, try await test.signIn("mallory"), try await test.signIn("bob"))
+            try await blog.relationships.relate("mallory", .follow, true, as: try await test.signIn("carol"))
+            try await blog.relationships.relate("carol", .follow, true, as: mallory)
+            try await blog.decisions.decide(Measure(.limit), about: "mallory", by: staff)
+            _ = try await blog.posts.post(.init(message: "hello @bob"), as: mallory)
+            try await blog.relationships.relate("bob", .follow, true, as: mallory)
+            try await blog.decisions.decide(Measure(.limit, days: 1), about: "mallory", by: staff)
+            func check(_ blog: Microblog, isLimited: Bool) {
+                let seen = ([nil, "bob", "carol", "mallory"] as [AccountName?]).map { reader in
+                    blog.index.read { !$0.everything(for: reader, StatusPage(limit: 9)).ids.isEmpty }
+                }
+                #expect(seen == [!isLimited, !isLimited, true, true])
+                #expect(blog.index.read { $0.notifications(of: "bob").isEmpty } == isLimited)
+                #expect(blog.relationships.relationship(of: "mallory", to: "bob").hasAsked == isLimited)
+                #expect(blog.relationships.relationship(of: "mallory", to: "carol").isFollowing)
+            }
+            check(blog, isLimited: true)
+            #expect(try await blog.notifications.notificationRequests(of: bob).count == 1)
+            let other = Microblog(store: test.store)
+            try await test.following(other) { check(other, isLimited: true) }
+            try await blog.decisions.endDecisions(at: blog.clock.now + 2 * Self.day)
+            check(blog, isLimited: false)
+        }
+    }
+
+    @Test("a remote account can be limited for a time, and suspended until that is lifted")
+    func remote() async throws {
+        try await FederatedMicroblog.use { site in
+            let (decisions, alice, bea) = (
+                site.blog.decisions, Administrator.user(site.alice), AccountName("bea@b.example")
+            )
+            await site.receive(.follow("carol"))
+            for measure in [Measure(.warning, text: "stop"), Measure(.suspension, days: 1)] {
+                await expectProblem(.invalid) { try await decisions.decide(measure, about: bea, by: alice) }
+            }
+            try await decisions.decide(Measure(.limit, days: 1), about: bea, by: alice)
+            await site.receive(
+                .post(try FederatedMicroblog.note("hi @bob"), answers: try site.known(try await site.post("hello"))))
+            #expect(try await site.notifications(of: site.bob).isEmpty)
+            try await decisions.decide(Measure(.suspension), about: bea, by: alice)
+            #expect(site.blog.accounts.account(named: bea)?.standing == .suspended)
+            try await decisions.lift(.suspension, of: bea, by: alice)
+            #expect(decisions.isLimited(bea))
+            try await decisions.endDecisions(at: site.blog.clock.now + 2 * Self.day)
+            #expect(try await site.notifications(of: site.bob).count == 1)
+        }
+    }
+
+    @Test("nobody decides their own case, appeals for somebody else, or reads the tuples")
+    func rights() async throws {
+        try await TestMicroblog.use { test in
+            let decisions = test.microblog.decisions
+            _ = try await test.microblog.accounts.change("bob", byOperator: "a test", role: .moderator)
+            let (bob, carol) = (try await test.signIn("bob"), try await test.signIn("carol"))
+            try await decisions.decide(Measure(.limit), about: "bob", by: staff)
+            try await decisions.addNote("watch him", about: "bob", by: staff)
+            let id = try #require(try await decisions.decisions(of: bob).first?.id)
+            await expectProblem(.notFound) { try await decisions.appeal(id, text: "free him", as: carol) }
+            try await decisions.appeal(id, text: "unfair", as: bob)
+            await expectProblem(.conflict) { try await decisions.appeal(id, text: "again", as: bob) }
+            for user in [bob, carol] {
+                #expect(try await decisions.openAppeals(for: .user(user)).isEmpty)
+                await expectProblem(.notAllowed) {
+                    try await decisions.answer(appealOf: id, isApproved: true, text: "", by: .user(user))
+                }
+                await expectProblem(.notAllowed) { try await decisions.lift(.limit, of: "bob", by: .user(user)) }
+                await expectProblem(.notAllowed) { _ = try await decisions.notes(about: "bob", for: .user(user)) }
+                await expectProblem(.notAllowed) {
+                    try await decisions.decide(Measure(.limit), about: "alice", by: .user(user))
+                }
+            }
+            let any = Template.strings(nil, nil, nil)
+            #expect(((try? await test.raw("bob").readAllPages(any, from: BlogSpaces.reports)) ?? []).isEmpty)
+
+            #expect(try await test.microblog.export(of: bob.account).personal.decisions.map(\.id) == [id])
+            try await test.microblog.accounts.deleteAccount(of: bob, password: TestMicroblog.password)
+            #expect(try await test.microblog.database.readAll(any, from: BlogSpaces.reports).isEmpty)
+        }
+    }
+
+    @Test("a suspension by an earlier release can be appealed")
+    func earlierSuspension() async throws {
+        try await TestMicroblog.use { test in
+            let decisions = test.microblog.decisions
+            _ = try await test.microblog.accounts.change(
+                "bob", byOperator: "a test", standing: .suspended, reason: "spam")
+            try await decisions.appealSuspension(of: "bob", password: TestMicroblog.password, text: "it was not me")
+            let appeal = try #require(try await decisions.openAppeals(for: staff).first)
+            #expect(appeal.text == "spam")
+            try await decisions.answer(appealOf: appeal.id, isApproved: true, text: "", by: staff)
+            _ = try await test.signIn("bob")
+        }
+    }
+
+    @Test("beside older servers, only suspensions without an end work")
+    func olderServers() async throws {
+        try await TestMicroblog.use({ $0.featureLevel = { 8 } }) { test in
+            let (blog, alice) = (test.microblog, try await test.signIn("alice"))
+            for measure in [Measure(.warning, text: "stop"), Measure(.limit), Measure(.suspension, days: 1)] {
+                await expectProblem(.notReady) {
+                    try await blog.decisions.decide(measure, about: "bob", by: .user(alice))
+                }
+            }
+            await expectProblem(.notReady) { try await blog.accounts.setSignUp(.approval, by: alice) }
+            try await blog.decisions.decide(Measure(.suspension), about: "bob", by: .user(alice))
+            await expectProblem(.notAllowed) { _ = try await test.signIn("bob") }
+            #expect(try await blog.database.decisions(about: nil).isEmpty)
+        }
+    }
+
+    @Test("a restore repeats later decisions once, with their ends")
+    func restore() async throws {
+        try await TestMicroblog.use { test in
+            let blog = test.microblog
+            try await blog.decisions.decide(Measure(.suspension, days: 1), about: "bob", by: staff)
+            try await blog.decisions.decide(Measure(.limit), about: "carol", by: staff)
+            let later = try #require(LatestState(try await blog.restoring.latestState().encoded([1]), [1]))
+            try await blog.database.takeAll(Decision.template(about: nil), BlogSpaces.reports)
+            for _ in 1...2 { try await blog.restoring.repeatDecisions(of: later) }
+            #expect(try await blog.database.decisions(about: nil).count == 2 && blog.decisions.isLimited("carol"))
+            try await blog.decisions.endDecisions(at: blog.clock.now + 2 * Self.day)
+            _ = try await test.signIn("bob")
+        }
+    }
+
+    @Test("a resolved report can be reopened after weeks")
+    func resolvedReports() async throws {
+        try await TestMicroblog.use { test in
+            let (moderation, alice) = (test.microblog.moderation, try await test.signIn("alice"))
+            let id = try await moderation.report("bob", [], category: "spam", comment: "look", as: alice)
+            try await moderation.resolve(report: id, by: alice)
+            await test.store.pass(milliseconds: 20 * Self.day)
+            try await moderation.reopen(report: id, by: alice)
+            #expect(try await moderation.reports(for: alice).reports.map(\.comment) == ["look"])
+        }
+    }
+
+    @Test("the queue of sign-ups has a limit, reserves names, and expires")
+    func applicants() async throws {
+        try await TestMicroblog.use { test in
+            let accounts = test.microblog.accounts
+            func apply(_ name: String) async throws {
+                try await accounts.apply(
+                    Applicant(name: AccountName(name), reason: ""), password: TestMicroblog.password)
+            }
+            await expectProblem(.notAllowed) { try await apply("dora") }
+            try await accounts.setSignUp(.approval, by: "a test")
+            try await apply("dora")
+            for name in ["Dora", "bob"] { await expectProblem(.conflict) { try await apply(name) } }
+            await expectProblem(.conflict) {
+                _ = try await accounts.create(name: "dora", password: TestMicroblog.password, role: .user, by: "a test")
+            }
+            for number in 1..<BlogLimits.applicants { try await apply("guest\(number)") }
+            await expectProblem(.tooMany) { try await apply("emil") }
+            await test.store.pass(milliseconds: 31 * Self.day)
+            try await apply("dora")
+        }
+    }
+}
