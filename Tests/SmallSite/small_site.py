@@ -34,7 +34,7 @@ def run(*command, **options):
 
 
 def start(name, *command):
-    with open(f"{name}.log", "a") as log:
+    with Path(f"{name}.log").open("a") as log:
         process = cleanup.enter_context(subprocess.Popen(command, stdout=log, stderr=log))
     cleanup.callback(process.kill)
     return process
@@ -140,7 +140,7 @@ def check_memory(small, peer, limit):
 
 def main():
     os.chdir(cleanup.enter_context(tempfile.TemporaryDirectory()))
-    os.environ["HOME"], os.environ["CURL_CA_BUNDLE"] = os.getcwd(), "cert.pem"
+    os.environ["HOME"], os.environ["CURL_CA_BUNDLE"] = str(Path.cwd()), "cert.pem"
     make_network()
     limit = cleanup.enter_context(MemoryLimit(1 << 30))
     small = Site("small", 7440, "--outgoing-proxy", "http://site:secret@127.0.0.1:3128", prefix=limit.prefix)
