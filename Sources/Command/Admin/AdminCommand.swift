@@ -19,7 +19,8 @@ struct AdminCommand: ParsableCommand {
             encryption (--no-curve) everybody is an admin.
             """,
         subcommands: [
-            UserCommand.self, SiteCommand.self, FederationCommand.self, TopicRightsCommand.self, InviteCommand.self,
+            UserCommand.self, SiteCommand.self, FederationCommand.self, SpamCommand.self, TopicRightsCommand.self,
+            InviteCommand.self,
             SignUpCommand.self, AppealCommand.self, AccessCommand.self,
             AnnouncementCommand.self, MailCommand.self, UsageCommand.self, AuditCommand.self,
             TokenCommand.self,

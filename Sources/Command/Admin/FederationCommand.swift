@@ -23,7 +23,7 @@ struct FederationCommand: AsyncParsableCommand {
             FederationStateCommand.self, FederationOnCommand.self, FederationOffCommand.self,
             FederationSettingsCommand.self, FederationBlockCommand.self, FederationLimitCommand.self,
             FederationAllowCommand.self, FederationUnblockCommand.self, FederationRulesCommand.self,
-            FederationRefusedCommand.self,
+            BlocklistCommand.self, FederationRefusedCommand.self,
         ], defaultSubcommand: FederationStateCommand.self)
 }
 

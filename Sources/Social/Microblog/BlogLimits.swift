@@ -75,6 +75,23 @@ package enum BlogLimits {
     /// The words and phrases in all filters of one person together.
     package static let filterWords = 500
 
+    // MARK: - Spam, for the whole site
+
+    /// The refused words and links together.
+    package static let refusedWords = 2_000
+    package static let refusedWordBytes = 200
+    /// The highest limit for mentions. It is below the number of mentions that are read from a remote post.
+    package static let mentionLimit = 49
+    package static let refusedPosts = 200
+    static let refusedPostMilliseconds: UInt64 = 7 * 86_400_000
+    package static let heldAccounts = 2_000
+    package static let youngAccountDays = 30
+    /// The accounts or posts that a moderator finds and changes at once.
+    package static let selection = 500
+    /// The posts of each space that a search for spam reads.
+    package static let examinedPosts = 20_000
+    package static let blocklists = 10
+
     // MARK: - Moderation
 
     /// Open reports. Nobody's reports get lost among those of another person.

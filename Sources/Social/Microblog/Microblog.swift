@@ -22,6 +22,10 @@ package final class Microblog: Sendable {
     package let federationAdmin: FederationAdmin
     let federationMaintenance: FederationMaintenance
     package let decisions: DecisionService
+    package var blocklists: BlocklistService { BlocklistService(database: database, federationAdmin: federationAdmin) }
+    package var spam: SpamService {
+        SpamService(database: database, posts: posts, decisions: decisions, federationAdmin: federationAdmin)
+    }
     package let previews: PreviewService
     private let converter: VideoConverter?
     package let mail: MailService

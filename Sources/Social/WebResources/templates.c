@@ -199,6 +199,18 @@ static const unsigned char access_mustache[] = {
 static const unsigned char relays_mustache[] = {
 #embed "Templates/relays.mustache"
 };
+static const unsigned char spam_mustache[] = {
+#embed "Templates/spam.mustache"
+};
+static const unsigned char spamhead_mustache[] = {
+#embed "Templates/spamhead.mustache"
+};
+static const unsigned char spamrules_mustache[] = {
+#embed "Templates/spamrules.mustache"
+};
+static const unsigned char blocklists_mustache[] = {
+#embed "Templates/blocklists.mustache"
+};
 static const unsigned char scheduled_mustache[] = {
 #embed "Templates/scheduled.mustache"
 };
@@ -309,6 +321,10 @@ const struct web_resource web_templates[] = {
     {"relation.mustache", relation_mustache, sizeof relation_mustache},
     {"access.mustache", access_mustache, sizeof access_mustache},
     {"relays.mustache", relays_mustache, sizeof relays_mustache},
+    {"spam.mustache", spam_mustache, sizeof spam_mustache},
+    {"spamhead.mustache", spamhead_mustache, sizeof spamhead_mustache},
+    {"spamrules.mustache", spamrules_mustache, sizeof spamrules_mustache},
+    {"blocklists.mustache", blocklists_mustache, sizeof blocklists_mustache},
     {"scheduled.mustache", scheduled_mustache, sizeof scheduled_mustache},
     {"search.mustache", search_mustache, sizeof search_mustache},
     {"searchfield.mustache", searchfield_mustache, sizeof searchfield_mustache},

@@ -47,6 +47,8 @@ package final class FederationHTTP: Sendable {
     let signers: KnownSigners
     /// Sends activities to inboxes.
     let inboxes: OutgoingHTTP
+    /// Downloads shared blocklists. It refuses a response that is too long, because a part of a list must not count.
+    let blocklists: OutgoingHTTP
     let deliveryTurns = HostTurns(
         perHost: DeliveryLimits.connections, inAll: DeliveryLimits.requests, overdue: DeliveryLimits.tasks)
     let media: RemoteMedia
@@ -79,6 +81,7 @@ package final class FederationHTTP: Sendable {
         (answers.replyBytes, answers.cutsReplies) = (4 << 10, true)
         answers.connections = DeliveryLimits.connections
         inboxes = OutgoingHTTP(reach: .publicHosts(and: hosts), limits: answers)
+        blocklists = OutgoingHTTP(reach: .publicHosts(and: hosts))
     }
 
     /// The state of federation on this server. While its index is incomplete, other instances must wait: they would

@@ -85,6 +85,7 @@ package struct WebPages: Sendable {
         addAdminPerson(to: &routes)
         addAccountActions(to: &routes)
         addAdminTopics(to: &routes)
+        addSpam(to: &routes)
         addActivityLog(to: &routes)
         addNewPassword(to: &routes)
         addOverview(to: &routes)

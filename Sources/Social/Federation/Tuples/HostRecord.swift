@@ -172,6 +172,8 @@ package struct HostRule: Hashable, Sendable {
     package var refusesPictures = false
     /// Whether reports from that instance are ignored.
     package var refusesReports = false
+    /// Whether the rule comes from a shared blocklist, and not from the site's staff.
+    package var isListed = false
 
     package init(_ kind: Kind, _ host: String, comment: String = "") {
         (self.kind, self.host, self.comment) = (kind, host, comment)
@@ -184,10 +186,14 @@ package struct HostRule: Hashable, Sendable {
         else { return nil }
         self.init(kind, host, comment: comment)
         (refusesPictures, refusesReports) = (words.contains("no-pictures"), words.contains("no-reports"))
+        isListed = words.contains("listed")
     }
 
     package var fields: [Value] {
-        let words = [kind.rawValue, refusesPictures ? "no-pictures" : nil, refusesReports ? "no-reports" : nil]
+        let words = [
+            kind.rawValue, refusesPictures ? "no-pictures" : nil, refusesReports ? "no-reports" : nil,
+            isListed ? "listed" : nil,
+        ]
         return [.string(host), .string(words.compactMap { $0 }.joined(separator: " ")), .string(comment)]
     }
 

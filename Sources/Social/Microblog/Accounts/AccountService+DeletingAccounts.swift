@@ -182,6 +182,7 @@ extension AccountService {
         }
         try await MailQueue(database: database).forget(name)
         try await OldLinks(database: database).forget(name)
+        try await database.takeAll(RefusedPost.template(by: name), BlogSpaces.settings)
         try await hideReporter(name)
         // The last template finds the resolved reports about the user.
         for template in [Decision.template(about: name), ModeratorNote.template(about: name), Template([own] + any(5))]

@@ -133,8 +133,11 @@ struct FederationIndex: Sendable {
 
     func isBlocked(_ person: RemotePerson) -> Bool { isBlocked(person.host) || isBlocked(person.handle) }
 
-    /// Whether a rule blocks the actor, or its own instance has suspended it. Then all that it did is hidden.
+    /// Whether the actor is blocked, held, or suspended by its own instance. Then all that it did is hidden.
     func isSuspended(_ name: AccountName) -> Bool { suspensions.hidden.contains(name) && setting != nil }
+
+    /// The same without held actors, whom local users can still follow and write to.
+    func isCutOff(_ name: AccountName) -> Bool { isSuspended(name) && !suspensions.waiting.contains(name) }
 
     // MARK: - Changing
 
@@ -164,6 +167,14 @@ struct FederationIndex: Sendable {
         let (id, fields) = (stored.id.rawValue, stored.tuple.fields)
         if space == FederationSpaces.rules {
             if let id = RuleImport.id(ofConfirmed: fields) { rules.change(import: id, isPresent: isPresent) }
+            if fields.count == 2, let review = fields[0].text.flatMap(AccountReview.init), let name = fields[1].name,
+                setting != nil
+            {
+                if isPresent || suspensions.reviews[name] == review {
+                    suspensions.reviews[name] = isPresent ? review : nil
+                }
+                if let person = people[name]?.account.remote { suspensions.evaluate(person, rules) }
+            }
             guard let rule = HostRule(fields) else { return }
             rules.change(rule, id, isPresent: isPresent, upTo: Self.room * FederationLimits.rules)
             let target = rule.host.lowercased()

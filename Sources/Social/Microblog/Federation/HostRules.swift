@@ -28,18 +28,27 @@ struct HostRules: Sendable {
 
     var isEmpty: Bool { all.isEmpty }
 
+    init(_ rules: [HostRule] = []) {
+        for rule in rules { change(rule, 0, isPresent: true, upTo: .max) }
+    }
+
     // MARK: - Reading
 
-    /// The rule for an instance: its own, or else that of the nearest domain above it.
+    /// The rule for an instance: its own, or else that of the nearest domain above it. Rules from shared blocklists
+    /// count only if the site has made none, and then the strictest does.
     /// - Parameter host: in lower case. It may have a port.
     func rule(for host: some StringProtocol) -> HostRule? {
         guard !all.isEmpty else { return nil }
         var domain = host.prefix { $0 != ":" }
+        var listed: HostRule?
         while !domain.isEmpty {
-            if let known = all[String(domain)] { return known.rule }
+            if let rule = all[String(domain)]?.rule {
+                guard rule.isListed else { return rule }
+                listed = listed?.combined(with: rule) ?? rule
+            }
             domain = domain.drop { $0 != "." }.dropFirst()
         }
-        return nil
+        return listed
     }
 
     /// Whether a rule blocks an instance, or a person by their full name.
@@ -126,7 +135,7 @@ extension FederationIndex {
     /// The account as people see it: suspended, or without pictures if a rule refuses them.
     func shown(_ account: Account?) -> Account? {
         guard var account else { return nil }
-        if isSuspended(account.name) { account.standing = .suspended }
+        if isCutOff(account.name) { account.standing = .suspended }
         if account.standing == .suspended || refusesPictures(of: account.name) { account.hideRemotePictures() }
         return account
     }

@@ -1,11 +1,14 @@
 import Federation
 
-/// The remote actors who are hidden, because a rule blocks them or their own instance has suspended them. Each post on
+/// The remote actors who are hidden, because they are blocked, held, or suspended by their own instance. Each post on
 /// a timeline is checked, so the rules are evaluated when they or the actors change.
 struct SuspensionTable: Sendable {
     /// The blocked actors whose instances still get deliveries. Their follows must be rejected.
     private(set) var blockedAlone: Set<AccountName> = []
     private(set) var hidden: Set<AccountName> = []
+    var reviews: [AccountName: AccountReview] = [:]
+    /// The actors who are hidden only because they are held.
+    private(set) var waiting: Set<AccountName> = []
     /// The actors who have entered or left `hidden` since `takeChanged`.
     private var changed: [AccountName] = []
     /// The actors whose `blockedSince` does not agree with the rules yet: see `settleSuspensions`.
@@ -25,6 +28,13 @@ struct SuspensionTable: Sendable {
         if isPresent { return evaluate(person, rules) }
         setHidden(name, false)
         unsettled.remove(name)
+        waiting.remove(name)
+    }
+
+    /// No instance may have more held actors than there is room left for all others.
+    func hasRoom(toHoldFrom host: String) -> Bool {
+        let own = byDomain[host] ?? []
+        return waiting.count + waiting.count { own.contains($0) } < BlogLimits.heldAccounts
     }
 
     private mutating func setHidden(_ name: AccountName, _ isHidden: Bool) {
@@ -41,7 +51,9 @@ struct SuspensionTable: Sendable {
             blockedAlone.remove(key)
         }
         let (name, isBlocked) = (AccountName(person.name), rules.blocks(person))
-        setHidden(name, isBlocked || person.isSuspended)
+        let (isCutOff, isHeld) = (isBlocked || person.isSuspended, reviews[name] == .held)
+        setHidden(name, isCutOff || isHeld)
+        if isHeld, !isCutOff { waiting.insert(name) } else { waiting.remove(name) }
         if isBlocked == (person.blockedSince == nil) { unsettled.insert(name) } else { unsettled.remove(name) }
     }
 }

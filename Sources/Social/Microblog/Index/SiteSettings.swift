@@ -16,6 +16,8 @@ struct SiteSettings: Sendable {
     private(set) var secret: [UInt8]?
     /// The id of the `MailSettings`; nil if the site sends no mail.
     private(set) var mail: UInt64?
+    /// Nil unless an admin has made rules against spam.
+    private(set) var spam: SpamFilter?
 
     /// Applies a tuple of the settings, and ignores those of other kinds. Removing a tuple that a newer one has replaced changes nothing.
     mutating func change(_ fields: [Value], _ id: UInt64, isPresent: Bool) {
@@ -27,6 +29,8 @@ struct SiteSettings: Sendable {
             if isPresent { privacy = (id, text) } else if privacy?.id == id { privacy = nil }
         } else if let new = SiteOrigin(fields) {
             if isPresent { origin = (id, new) } else if origin?.id == id { origin = nil }
+        } else if let rules = SpamRules(fields) {
+            if isPresent { spam = SpamFilter(rules) } else if spam?.rules.version == rules.version { spam = nil }
         } else if let address = ServedAddress(fields) {
             addresses[id] = isPresent ? address : nil
         } else if fields.count == 2, fields[0].text == "mail" {

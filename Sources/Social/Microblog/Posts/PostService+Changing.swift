@@ -37,6 +37,7 @@ extension PostService {
         try check(details)
         if details.images.contains(where: { !old.images.map(\.id).contains($0.id) }) { try details.checkPlayers() }
         guard post.message != new.message || old != details else { return }
+        try await database.checkForSpam(new, details)
         let left = pictures.onlyShown(by: id, old.images.map(\.id), of: user.name)
         if post.limited != nil {
             new.limited?.details = details

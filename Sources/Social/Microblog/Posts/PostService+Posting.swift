@@ -78,6 +78,7 @@ extension PostService {
             throw BlogError(
                 .invalid, "This post stays on this site, so the quoted author cannot be asked. Use a link instead.")
         }
+        try await database.checkForSpam(post, draft.details)
         if post.limited != nil { try await checkMemory(of: user) }
         return (post, parent, draft)
     }

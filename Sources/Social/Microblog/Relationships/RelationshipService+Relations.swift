@@ -41,7 +41,7 @@ extension RelationshipService {
         let (isBlocked, successor) = index.read { state in
             let own = state.person(user.name)
             return (
-                state.federation.isSuspended(name) || state.person(name)?.blocked[user.name] != nil
+                state.federation.isCutOff(name) || state.person(name)?.blocked[user.name] != nil
                     || own?.blockedHosts.contain(name, state.federation) ?? false,
                 state.successor(of: name)
             )

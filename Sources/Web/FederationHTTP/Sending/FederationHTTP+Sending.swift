@@ -22,6 +22,7 @@ extension FederationHTTP {
             group.addTask { [refusals] in await refusals.run() }
             group.addTask { await self.retryDeferredActivities() }
             group.addTask { await self.watchAccountDomain() }
+            group.addTask { await self.refreshBlocklists() }
             var problem: FederationProblem?
             while !Task.isCancelled {
                 // The state also depends on this server's address and on its index. No event tells when these change, so look again after a while.

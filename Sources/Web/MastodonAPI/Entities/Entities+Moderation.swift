@@ -39,8 +39,11 @@ extension Entities {
         [
             "id": .string(account.id.description), "username": .string(account.shortName),
             "domain": .text(account.remote == nil ? nil : account.name.host.map { String($0) }),
-            "created_at": .string(time(account.id)), "email": "", "ip": nil, "ips": [], "role": fullRole(account.role),
-            "confirmed": true, "approved": .bool(applicant == nil), "disabled": false,
+            "created_at": account.remote == nil
+                ? .string(time(account.id)) : self.account(account)["created_at"] ?? .null, "email": "", "ip": nil,
+            "ips": [], "role": fullRole(account.role),
+            "confirmed": true, "approved": .bool(applicant == nil && !microblog.spam.isHeld(account.name)),
+            "disabled": false,
             "silenced": .bool(microblog.decisions.isLimited(account.name)), "sensitized": false,
             "suspended": .bool(account.standing == .suspended),
             "locale": .text(preferences(of: account.name).language), "invite_request": .text(applicant?.reason),
@@ -96,6 +99,7 @@ private struct RolePermissions: OptionSet {
     static let auditLog = RolePermissions(rawValue: 0x4)
     static let dashboard = RolePermissions(rawValue: 0x8)
     static let reports = RolePermissions(rawValue: 0x10)
+    static let federation = RolePermissions(rawValue: 0x20)
     static let settings = RolePermissions(rawValue: 0x40)
     static let users = RolePermissions(rawValue: 0x400)
     static let invites = RolePermissions(rawValue: 0x800)
@@ -105,6 +109,8 @@ private struct RolePermissions: OptionSet {
     static let userAccess = RolePermissions(rawValue: 0x4_0000)
     static let userData = RolePermissions(rawValue: 0x8_0000)
 
-    static let moderator: RolePermissions = [.dashboard, .reports, .users, .inviting, .userAccess, .userData]
+    static let moderator: RolePermissions = [
+        .dashboard, .reports, .federation, .users, .inviting, .userAccess, .userData,
+    ]
     static let admin: RolePermissions = [.moderator, .auditLog, .settings, .invites, .rules, .roles]
 }

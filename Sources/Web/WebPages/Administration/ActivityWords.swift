@@ -86,7 +86,7 @@ enum ActivityWords {
         case "cluster-add": return say("\(who) added the server \(about)")
         case "cluster-promote": return say("\(who) gave the server \(about) a vote")
         case "cluster-remove": return say("\(who) removed the server \(about)")
-        default: return nil
+        default: return aboutSpam(record.what, who, about, say)
         }
     }
 

@@ -5,6 +5,7 @@ import Microblog
 enum AdminPage: String, CaseIterable {
     case overview = "/admin"
     case reports = "/moderation"
+    case spam = "/admin/spam"
     case people = "/admin/people"
     case invitations = "/admin/invitations"
     case access = "/admin/access"
@@ -25,6 +26,7 @@ enum AdminPage: String, CaseIterable {
         switch self {
         case .overview: say("Overview")
         case .reports: say("Reports")
+        case .spam: say("Spam")
         case .people: say("People")
         case .invitations: say("Invitations")
         case .access: say("Visitors")
@@ -44,7 +46,7 @@ enum AdminPage: String, CaseIterable {
     }
 
     /// Whether moderators can open the page, too.
-    private var isForModerators: Bool { [.reports, .people, .invitations].contains(self) }
+    private var isForModerators: Bool { [.reports, .spam, .people, .invitations].contains(self) }
 
     /// The tabs of the pages that the viewer may open.
     static func tabs(_ current: AdminPage, _ viewer: Viewer, reports: Int = 0) -> [PageTab] {

@@ -171,8 +171,11 @@ extension FederationView.Rule {
             case .allow: say("allowed")
             case .accept: nil
             }
-        words = [kind, rule.refusesPictures ? say("no pictures") : nil, rule.refusesReports ? say("no reports") : nil]
-            .compactMap { $0 }.joined(separator: " · ")
+        words = [
+            kind, rule.refusesPictures ? say("no pictures") : nil, rule.refusesReports ? say("no reports") : nil,
+            rule.isListed ? say("from a blocklist") : nil,
+        ]
+        .compactMap { $0 }.joined(separator: " · ")
         editURL = FederationView.address("rule", rule.host) + "#rule"
     }
 }

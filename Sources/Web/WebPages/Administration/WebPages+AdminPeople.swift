@@ -46,7 +46,12 @@ extension WebPages {
         var (count, first) = (0, BlogError?.none)
         for name in names {
             do {
-                _ = try await microblog.accounts.setStanding(standing, of: name, by: user, reason: reason)
+                if standing == .suspended {
+                    try await microblog.decisions.decide(
+                        Measure(.suspension, text: reason), about: name, by: .user(user))
+                } else {
+                    try await microblog.decisions.lift(.suspension, of: name, by: .user(user))
+                }
                 count += 1
             } catch let problem as BlogError { first = first ?? problem }
         }

@@ -64,6 +64,7 @@ extension WebPages {
             let path = AdminPage.backups.rawValue + "#undone"
             lines.insert(.init(path, say("What the restore undid"), say.number(undone), isWarning: true), at: 0)
         }
+        lines.insert(contentsOf: try await spamWarnings(say), at: 0)
         let interruption = await microblog.federation.interruption()
         if let interruption {
             let state = interruption == .copy ? say("Paused") : say("Interrupted")

@@ -16,6 +16,8 @@ package struct Blocklist: Sendable {
 
     private(set) var rows: [Row] = []
     private(set) var leftOut = SkippedItems()
+    /// The number of those entries whose names the publisher hides on purpose.
+    private(set) var hiddenNames = 0
 
     /// - Parameters:
     ///   - text: with plain line ends.
@@ -212,7 +214,9 @@ package struct Blocklist: Sendable {
         } catch {
             let example = String(name.prefix(60))
             switch error {
-            case .hidden: leftOut.add("The list hides a part of the instance’s name", example)
+            case .hidden:
+                hiddenNames += 1
+                leftOut.add("The list hides a part of the instance’s name", example)
             case .missing: leftOut.add("Not the name of an instance", example)
             }
         }

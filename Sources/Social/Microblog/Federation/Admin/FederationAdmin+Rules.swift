@@ -14,6 +14,10 @@ package enum Administrator: Sendable {
         case .operator(let name): name
         }
     }
+
+    func require(_ role: Account.Role) throws(BlogError) {
+        if case .user(let user) = self, user.role < role { throw BlogError.needs(role) }
+    }
 }
 
 /// Rules for other instances, and for single remote actors.
@@ -21,7 +25,7 @@ extension FederationAdmin {
     /// Adds or replaces the rule for an instance. If it blocks, that instance's actors are hidden, with everything
     /// that they did here.
     ///
-    /// Moderators may make rules for single people, as they may suspend local users.
+    /// Moderators may make rules for single people, and may block and limit instances.
     package func set(_ rule: HostRule, by user: SignedInUser) async throws {
         var change = RuleChange(rule.kind, comment: rule.comment)
         (change.refusesPictures, change.refusesReports) = (rule.refusesPictures, rule.refusesReports)
@@ -60,7 +64,8 @@ extension FederationAdmin {
             if former == nil { try await checkRoom(for: 1) }
             let rule = change.applied(to: former?.rule, for: host)
             if let former, former.rule == rule { return former }
-            var transaction = try BlogTransaction(by: administrator, atLeast: Self.role(for: host))
+            var transaction = try BlogTransaction(
+                by: administrator, atLeast: Self.role(toChange: former?.rule, to: rule))
             if let former {
                 transaction.replace(
                     Template(exactly: former.rule.fields), in: FederationSpaces.rules, with: rule.fields)
@@ -91,11 +96,18 @@ extension FederationAdmin {
     package func removeRule(for host: String, by administrator: Administrator) async throws {
         // Earlier rules may have names that are refused today.
         let host = (try? InstanceName.read(host)) ?? host.trimmed.lowercased()
+        let former = try await rule(for: host)?.rule
+        guard former?.isListed != true else {
+            throw BlogError(
+                .invalid,
+                "This rule comes from a shared blocklist. An admin can change the rule, or unsubscribe from the list.")
+        }
         let steps: [Transaction.Step] = [
             .takeIfAny(space: FederationSpaces.rules, .init(Self.template(for: host))),
             .auditEntry("federation", administrator.name, String(host.prefix(255)), "unblock"),
         ]
-        try await database.commit(BlogTransaction(by: administrator, atLeast: Self.role(for: host), steps))
+        try await database.commit(
+            BlogTransaction(by: administrator, atLeast: Self.role(toChange: former, to: nil), steps))
     }
 
     /// Blocks a remote user, as moderators suspend local users, or ends that.
@@ -109,7 +121,13 @@ extension FederationAdmin {
 
     // MARK: - Checks
 
-    private static func role(for host: String) -> Account.Role { host.contains("@") ? .moderator : .admin }
+    /// Only admins decide about the allow list, and about exceptions from other rules and from shared blocklists.
+    private static func role(toChange old: HostRule?, to new: HostRule?) -> Account.Role {
+        let needsAdmin = [old, new].compactMap { $0 }.contains {
+            !$0.host.contains("@") && [.allow, .accept].contains($0.kind)
+        }
+        return needsAdmin || old?.isListed == true && new?.kind != .block ? .admin : .moderator
+    }
 
     static func template(for host: String) -> Template { .strings(host, nil, nil) }
 
@@ -120,11 +138,14 @@ extension FederationAdmin {
         return found.tuple.flatMap { stored in HostRule(stored.tuple.fields).map { .init(id: stored.id, rule: $0) } }
     }
 
-    private func checked(_ text: String) async throws -> String {
-        let host: String
-        do throws(InstanceName.Problem) { host = try InstanceName.read(text) } catch {
+    static func name(ofInstance text: String) throws(BlogError) -> String {
+        do throws(InstanceName.Problem) { return try InstanceName.read(text) } catch {
             throw BlogError(.invalid, "Enter the name of an instance, such as b.example.")
         }
+    }
+
+    private func checked(_ text: String) async throws -> String {
+        let host = try Self.name(ofInstance: text)
         guard let setting = try await database.federationSetting(.linearizable)?.setting else {
             throw BlogError(.invalid, "Turn federation on first.")
         }
@@ -190,6 +211,11 @@ extension FederationAdmin {
         try await database.readAll(Self.anyRule, from: FederationSpaces.rules).compactMap { stored in
             HostRule(stored.tuple.fields).map { .init(id: stored.id, rule: $0) }
         }.sorted { $0.rule.host < $1.rule.host }
+    }
+
+    /// The rules from the index, or from the cluster if the program has no index.
+    func currentRules() async throws -> HostRules {
+        index.isCurrent ? index.read(\.federation.rules) : HostRules(try await storedRules().map(\.rule))
     }
 
     /// The rules for instances that everybody may know, if an admin has published them; nil otherwise. Comments are

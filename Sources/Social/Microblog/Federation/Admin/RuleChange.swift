@@ -19,7 +19,8 @@ package struct RuleChange: Hashable, Sendable {
     ///   - host: as `InstanceName` returns it.
     func applied(to former: HostRule?, for host: String) -> HostRule {
         var rule = former ?? HostRule(.accept, host)
-        rule.host = host
+        // A rule from a shared blocklist becomes the site's own when somebody changes it.
+        (rule.host, rule.isListed) = (host, false)
         rule.kind = kind ?? rule.kind
         rule.comment = comment ?? rule.comment
         rule.refusesPictures = refusesPictures ?? rule.refusesPictures
@@ -48,6 +49,14 @@ extension HostRule {
         case .limit: 2
         case .block: 3
         }
+    }
+
+    /// The stricter of two rules, which also refuses the pictures and reports that either refuses.
+    func combined(with other: HostRule) -> HostRule {
+        var rule = strictness >= other.strictness ? self : other
+        rule.refusesPictures = refusesPictures || other.refusesPictures
+        rule.refusesReports = refusesReports || other.refusesReports
+        return rule
     }
 
     /// Whether this rule refuses everything that the other one refuses.

@@ -73,7 +73,7 @@ package struct RuleImport: Sendable {
     private static let bytesPerPart = 300_000
 
     static func rules(inPart fields: [Value]) -> [HostRule] {
-        guard fields.count == 5, case .list(let list) = fields[4] else { return [] }
+        guard case .list(let list)? = fields.last else { return [] }
         return list.compactMap { if case .list(let fields) = $0 { HostRule(fields) } else { nil } }
     }
 }
@@ -90,7 +90,7 @@ extension FederationAdmin {
     package func prepareImport(
         _ text: String, usual kind: HostRule.Kind = .block, isWeakening: Bool = false, by administrator: Administrator
     ) async throws -> RuleImport {
-        if case .user(let user) = administrator, user.role < .admin { throw BlogError.needs(.admin) }
+        try administrator.require(.admin)
         guard let setting = try await database.federationSetting(.linearizable)?.setting else {
             throw BlogError(.invalid, "Turn federation on first.")
         }
@@ -105,7 +105,7 @@ extension FederationAdmin {
             if setting.site?.owns(row.host) == true {
                 result.leftOut.add("Your own site", row.host)
                 continue
-            } else if let former {
+            } else if let former, !former.isListed || !rule.covers(former) {
                 guard !rule.covers(former) || !former.covers(rule) else {
                     result.unchanged += 1
                     continue
@@ -123,7 +123,7 @@ extension FederationAdmin {
         }
         guard !changes.isEmpty else { return result }
         try await checkRoom(for: result.new.count)
-        result.people = try await follows(endedBy: changes.map(\.new), known)
+        result.people = try await follows(endedBy: changes.map(\.new), HostRules(Array(known.values)))
         let id = Secret(prefix: "").text
         for part in RuleImport.parts(changes, of: id) {
             _ = try await server.write(
@@ -133,14 +133,23 @@ extension FederationAdmin {
         return result
     }
 
-    /// The local users who follow somebody, or are followed by somebody, whom only the new rules block.
-    private func follows(
-        endedBy new: [HostRule], _ known: [String: HostRule]
-    ) async throws -> [(name: AccountName, follows: Int)] {
-        var (before, after) = (HostRules(), HostRules())
-        for rule in known.values { before.change(rule, 0, isPresent: true, upTo: .max) }
-        after = before
+    /// The local users who would lose follows by a block of this instance.
+    package func follows(endedByBlocking host: String) async throws -> [(name: AccountName, follows: Int)] {
+        try await follows(endedBy: [HostRule(.block, Self.name(ofInstance: host))], currentRules())
+    }
+
+    private func follows(endedBy new: [HostRule], _ known: HostRules) async throws -> [(
+        name: AccountName, follows: Int
+    )] {
+        var after = known
         for rule in new { after.change(rule, 0, isPresent: true, upTo: .max) }
+        return try await follows(endedBy: after, insteadOf: known)
+    }
+
+    /// The local users who follow somebody, or are followed by somebody, whom only the new rules block.
+    func follows(endedBy after: HostRules, insteadOf before: HostRules) async throws -> [(
+        name: AccountName, follows: Int
+    )] {
         let follows = Template([.any, .any, .any, .literal(.string("follow"))])
         var counts: [AccountName: Int] = [:]
         for stored in try await database.readAll(follows, from: FederationSpaces.people) {

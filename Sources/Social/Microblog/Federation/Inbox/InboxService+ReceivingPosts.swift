@@ -84,6 +84,12 @@ extension InboxService {
         new.limited?.details.updateRules(from: limited.details, by: note, now: clock.now)
         // An update of the totals is no edit.
         guard new.differsVisibly(from: old) else { return refresh((old, fields), from: note, &transaction) }
+        do { try await database.checkForSpam(remote: new) } catch {
+            // The old version stays, unless its author no longer shows the post to the same people.
+            guard new.visibility.isClosed, new.visibility != old.visibility else { return false }
+            try await delete(note.id, by: name, &transaction)
+            return true
+        }
         new.limited?.remote?.isRelayed = limited.remote?.isRelayed ?? false
         unlinkQuote(of: old, unlessIn: note, &transaction)
         // One former version is enough: the other instance may send any number.

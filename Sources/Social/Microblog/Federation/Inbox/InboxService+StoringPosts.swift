@@ -19,7 +19,9 @@ extension InboxService {
         // An index that is being built may lack the replies to these posts.
         guard index.isCurrent else { throw BlogError.reading }
         var ids: [TupleID?] = []
-        for fetched in notes { ids.append(try await store(fetched)) }
+        for fetched in notes {
+            do { ids.append(try await store(fetched)) } catch is RefusedPost.Reason { ids.append(nil) }
+        }
         return ids
     }
 
@@ -128,6 +130,7 @@ extension InboxService {
     ///   - answered: the parent post, if the caller knows it.
     ///   - isFetched: whether the post was fetched rather than delivered. Then it notifies nobody.
     /// - Returns: false if no local user may read the post.
+    /// - Throws: `RefusedPost.Reason` if the post is spam.
     func steps(
         toStore note: Note, answering answered: KnownPost?, by person: RemotePerson, isFetched: Bool,
         isRelayed: Bool = false, _ transaction: inout BlogTransaction
@@ -136,6 +139,7 @@ extension InboxService {
         let (parent, uri) = try await self.parent(of: note, answered, by: person, &transaction)
         if let parent, isRefused(reply: note, to: parent, by: AccountName(person.name)) { return false }
         guard var post = post(from: note, answering: parent, at: uri, by: person) else { return false }
+        try await database.checkForSpam(remote: post)
         // The space opens with the first post, and everything that is older than that is deleted.
         try await database.openLimited()
         let answers = try await answers(to: note.id, &transaction)

@@ -38,6 +38,9 @@ package struct InboxService: BlogService {
                 if let transaction = try await transaction(for: activity) { try await federation.run(transaction) }
                 if case .vote(_, let poll) = activity.kind { federation.refreshSoon([poll.id]) }
                 return
+            } catch is RefusedPost.Reason {
+                // The sender gets 202, because it would repeat the activity otherwise.
+                return
             } catch let failure as Failure where failure.code == .statementFailed {
                 // Either the activity was applied before, or the data has changed since this server read it.
                 if try await isKnown(activity.digest) { return }
@@ -107,6 +110,7 @@ package struct InboxService: BlogService {
         default:
             try await federation.steps(toRemember: activity.person, in: &transaction)
         }
+        try holdIfNew(activity, &transaction)
         // Mastodon sends the same bytes each time that a post is pinned.
         if case .pin = activity.kind {
             return transaction.steps.isEmpty ? nil : Transaction([.init(.always, transaction.steps)])

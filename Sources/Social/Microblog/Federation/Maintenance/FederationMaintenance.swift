@@ -73,6 +73,7 @@ struct FederationMaintenance: BlogService {
         if isRealSite, federation.setting?.state == .off { try await dismissFollowers() }
         for id in index.read(\.federation.rules.imports) { try await federationAdmin.finishImport(id) }
         try await federationAdmin.settleSuspensions()
+        try await releaseFollowed()
         if isRealSite, federation.setting?.state == .on {
             try await acceptWaitingFollowers()
             try await moveFollows()
@@ -138,6 +139,7 @@ struct FederationMaintenance: BlogService {
         try await federationAdmin.purgeSuspended(at: now)
         try await sweepPosts(retentionLimits(), at: now)
         try await sweepPeople(at: now)
+        try await pruneReviews()
         try await federationAdmin.outbox.noteDelayedMessages(at: now)
         for marks in [Template([.type(.bytes)]), InboxService.undoRecords] { try await limit(marks) }
         try await pruneOutbox(at: now)

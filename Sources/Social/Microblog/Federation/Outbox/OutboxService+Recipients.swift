@@ -178,7 +178,7 @@ extension BlogIndex.State {
         guard let author = author(ofPost: post) else { return false }
         // The author's instance may have sent the post to several others.
         if federation.posts[post] != nil { return true }
-        guard !blocks(author, name), !federation.isSuspended(name) else { return false }
+        guard !blocks(author, name), !federation.isCutOff(name) else { return false }
         if isPublic(post) { return true }
         guard limited.visibility(of: post)?.isClosed ?? false, mayBeFederated(post) else { return false }
         return isAddressed(by: post, name)

@@ -26,6 +26,14 @@ extension MastodonAPI {
         for version in ["v1", "v2"] {
             onModeration(&routes, .get, "\(version)/admin/accounts", needs: "read:accounts") { call, _ in
                 let wanted = try AccountSelection(call.parameters)
+                if let domain = wanted.domain {
+                    let accounts = microblog.spam.remoteAccounts(at: domain).filter {
+                        $0.handle.text.lowercased().hasPrefix(wanted.name.lowercased()) && wanted.contains($0, in: call)
+                            && (!wanted.isPending || microblog.spam.isHeld($0.name))
+                            && (!wanted.isLimited || microblog.decisions.isLimited($0.name))
+                    }
+                    return try call.respond(accounts, \.id, call.entities.moderatedAccount)
+                }
                 if wanted.isPending {
                     let applicants = try await microblog.accounts.applicants().filter {
                         $0.name.key.hasPrefix(wanted.name.lowercased()) && wanted.contains($0.account, in: call)
@@ -57,8 +65,14 @@ extension MastodonAPI {
         for path in ["approve", "reject"] {
             onModeration(&routes, .post, "v1/admin/accounts/:id/\(path)", needs: "write:accounts") { call, user in
                 guard let applicant = try await applicant(call) else {
-                    _ = try call.account()
-                    throw APIError.notAllowed
+                    let name = try call.account().name
+                    guard microblog.spam.isHeld(name) else { throw APIError.notAllowed }
+                    if path == "approve" {
+                        try await microblog.spam.release(name, by: .user(user))
+                    } else {
+                        try await microblog.decisions.decide(Measure(.suspension), about: name, by: .user(user))
+                    }
+                    return call.respond(call.entities.moderatedAccount(try call.account()))
                 }
                 guard path == "approve" else {
                     try await microblog.accounts.reject(applicant, by: .user(user))
@@ -139,6 +153,8 @@ private struct AccountSelection {
     var name: String
     var isPending: Bool
     var isLimited: Bool
+    /// Nil for local accounts, and empty for those of all other instances.
+    var domain: String?
     private var displayName: String
     private var standing: Account.Standing?
     private var roles: Set<String>?
@@ -157,10 +173,12 @@ private struct AccountSelection {
         if parameters.flag("staff") || value("permissions") == "staff" {
             roles = Set([Account.Role.moderator, .admin].map(Entities.id))
         }
-        // This list has no remote accounts, no addresses of people, and no other standings.
+        if parameters.flag("remote") || value("origin") == "remote" || !value("by_domain").isEmpty {
+            domain = value("by_domain")
+        }
+        // This list has no addresses of people, and no other standings.
         isNobody =
-            parameters.flag("remote") || value("origin") == "remote"
-            || ["by_domain", "email", "ip", "invited_by"].contains { !value($0).isEmpty }
+            ["email", "ip", "invited_by"].contains { !value($0).isEmpty }
             || ["disabled", "sensitized"].contains { parameters.flag($0) || status == $0 }
     }
 

@@ -1,0 +1,111 @@
+import Federation
+import Localization
+import TupleSpace
+
+/// A shared blocklist that the servers download every day.
+package struct BlocklistSubscription: Equatable, Sendable {
+    /// The rules of one download: `("blocklist part", id, rules)` in `FederationSpaces.hosts`.
+    package struct Version: Equatable, Sendable {
+        package var id: String
+        package var count: Int
+
+        static let kind = "blocklist part"
+        var template: Template { .strings(Self.kind, id, nil) }
+    }
+
+    /// The reason why a download changed nothing.
+    package enum Problem: String, Error, Sendable {
+        case unreachable, unreadable, tooLong = "too-long"
+    }
+
+    package var address: String
+    /// The version in force; nil until an admin has accepted the first one.
+    package var applied: Version?
+    /// The version that waits for an admin.
+    package var pending: Version?
+    /// The time of the last download in milliseconds since 1970; 0 if an admin has asked for a new one.
+    package var checked: UInt64 = 0
+    /// The entries of the last good download that were unusable.
+    package var skipped = 0
+    var problem: Problem?
+    /// The HTTP status or the network's error.
+    var detail = ""
+
+    init(address: String) { self.address = address }
+
+    /// The address may contain a secret, so logs and comments name only its host.
+    package var host: String { RemotePerson.host(of: address) }
+
+    var versions: [Version] { [applied, pending].compactMap { $0 } }
+
+    func isDue(at now: UInt64) -> Bool { checked + FederationLimits.day / (problem == nil ? 1 : 24) <= now }
+
+    package var failure: Phrase? {
+        switch problem {
+        case nil: nil
+        case .unreachable: Phrase("The download failed, so nothing has changed: \(detail)")
+        case .unreadable:
+            Phrase(
+                "The download is empty or is not a blocklist, so nothing has changed. Use the address of the file itself."
+            )
+        case .tooLong:
+            Phrase(
+                "The site would have more than \(FederationLimits.rules) rules, so nothing has changed. Use a shorter list."
+            )
+        }
+    }
+
+    fileprivate init?(_ value: Value) {
+        guard let map = value.entries, let address = map["address"]?.text else { return nil }
+        func version(_ key: String) -> Version? {
+            map[key]?.text.map { Version(id: $0, count: map["\(key) count"]?.int ?? 0) }
+        }
+        self.address = address
+        (applied, pending) = (version("applied"), version("pending"))
+        (checked, skipped) = (map["checked"]?.id ?? 0, map["skipped"]?.int ?? 0)
+        (problem, detail) = (map["problem"]?.text.flatMap(Problem.init), map["detail"]?.text ?? "")
+    }
+
+    fileprivate var value: Value {
+        .map([
+            "address": .string(address), "checked": .id(checked), "skipped": .int(Int64(skipped)),
+            "applied": applied.map { .string($0.id) }, "applied count": applied.map { .int(Int64($0.count)) },
+            "pending": pending.map { .string($0.id) }, "pending count": pending.map { .int(Int64($0.count)) },
+            "problem": problem.map { .string($0.rawValue) }, "detail": .string(detail),
+        ])
+    }
+}
+
+/// All subscriptions: `("blocklists", list, is settled)` in `FederationSpaces.hosts`. They share one tuple, because
+/// the rules depend on all of them.
+struct BlocklistSubscriptions: Sendable {
+    var all: [BlocklistSubscription] = []
+    /// Whether the site's rules agree with the applied versions. Otherwise, any server continues to change them.
+    var isSettled = true
+    /// The tuple as it was read; nil if there was none.
+    let stored: [Value]?
+
+    static let template = Template.strings("blocklists", nil, nil)
+
+    init(_ stored: [Value]?) {
+        self.stored = stored
+        guard let stored, case .list(let values) = stored[1] else { return }
+        (all, isSettled) = (values.compactMap { BlocklistSubscription($0) }, stored[2] == .bool(true))
+    }
+
+    /// The steps that store the changes. They fail if the tuple has changed since it was read.
+    var steps: [Transaction.Step] {
+        let space = FederationSpaces.hosts
+        return [
+            stored.map { .take(space: space, .init(exactly: $0)) } ?? .absent(space: space, .init(Self.template)),
+            .write([.string("blocklists"), .list(all.map(\.value)), .bool(isSettled)], to: space),
+        ]
+    }
+
+    func place(of address: String) throws(BlogError) -> Int {
+        guard let place = all.firstIndex(where: { $0.address == address.trimmed }) else {
+            throw BlogError(.notFound, "This site does not subscribe to that list.")
+        }
+        return place
+    }
+}

@@ -1,0 +1,64 @@
+import HTTPServer
+import Localization
+import Microblog
+
+/// The pages below the tab for spam.
+enum SpamPage: String, CaseIterable {
+    case find = "/admin/spam"
+    case held = "/admin/spam/held"
+    case rules = "/admin/spam/rules"
+    case blocklists = "/admin/spam/blocklists"
+
+    func label(_ say: Language) -> String {
+        switch self {
+        case .find: say("Search")
+        case .held: say("Held")
+        case .rules: say("Rules")
+        case .blocklists: say("Blocklists")
+        }
+    }
+}
+
+/// The view for `spamhead.mustache`, with which these pages begin.
+struct SpamHead: Sendable {
+    var tabs: [PageTab]
+    var parts: [PageTab]
+    var problem: String?
+}
+
+extension WebPages {
+    func addSpam(to routes: inout Routes) {
+        addSpamWaves(to: &routes)
+        addInstanceBlocks(to: &routes)
+        addSpamRules(to: &routes)
+        addBlocklists(to: &routes)
+    }
+
+    func frame(of page: SpamPage, _ viewer: Viewer) async -> Frame {
+        let say = viewer.say
+        return await frame(say("Spam") + " · " + page.label(say), at: page.rawValue, viewer)
+    }
+
+    func head(of current: SpamPage, _ viewer: Viewer, _ outcome: FormOutcome) -> SpamHead {
+        let (say, held) = (viewer.say, microblog.spam.heldCount)
+        let parts = (viewer.user?.role == .admin ? SpamPage.allCases : [.find, .held]).map { page in
+            PageTab(
+                url: page.rawValue, label: page.label(say), isCurrent: page == current,
+                count: page == .held && held > 0 ? say.number(held) : nil)
+        }
+        return SpamHead(tabs: adminTabs(.spam, viewer), parts: parts, problem: outcome.problem)
+    }
+}
+
+extension ActivityWords {
+    static func aboutSpam(_ what: String, _ who: String, _ about: String, _ say: Language) -> String? {
+        switch what {
+        case "spam rules": say("\(who) changed the rules against spam")
+        case "release": say("\(who) released \(about)")
+        case "blocklist": say("\(who) applied a blocklist from \(about)")
+        case "update blocklist": say("A blocklist from \(about) was updated")
+        case "remove blocklist": say("\(who) unsubscribed from a blocklist of \(about)")
+        default: nil
+        }
+    }
+}
