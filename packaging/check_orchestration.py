@@ -32,8 +32,8 @@ def identities(pods: Sequence[Pod]) -> tuple[str, dict[str, str]]:
     for pod in pods:
         pod.wait("ready", pod.is_ready)
     statuses = [json.loads(pod.request("7480/v1/cluster")[1]) for pod in pods]
-    require(len({status["id"] for status in statuses}) == 1, f"there are several clusters: {statuses}")
-    return statuses[0]["id"], {member["name"]: member["id"] for member in statuses[0]["members"]}
+    require(len({status["cluster_id"] for status in statuses}) == 1, f"there are several clusters: {statuses}")
+    return statuses[0]["cluster_id"], {member["name"]: member["id"] for member in statuses[0]["members"]}
 
 
 def start(pods: Sequence[Pod]) -> None:
@@ -131,6 +131,22 @@ def check_update(pods: list[Pod]) -> None:
     print(f"  a rolling update failed none of {len(replies)} writes; the longest took {max(reply[2] for reply in replies):.1f} s")
 
 
+def check_silent_dns(pods: list[Pod]) -> None:
+    """A machine that fails may take the name server with it. Lookups of the missing server must not hold up the others."""
+    leader = json.loads(pods[0].request("7480/v1/cluster")[1])["leader"]
+    lost, asked = (pod for pod in pods if pod.workload.name != leader)
+    lost.network.resolves = False
+    stop([lost])
+    for _ in range(10):
+        time.sleep(0.5)
+        reply = asked.request("7480/v1/spaces/dns/tuples", '{"tuple": [1]}', 20)
+        require(reply[0] == HTTPStatus.CREATED, f"a write fails while the DNS is silent: {reply}")
+    lost.network.resolves = True
+    lost.start()
+    identities(pods)
+    print("  two went on while the third and the DNS were gone")
+
+
 def check_lost_majority(pods: list[Pod]) -> None:
     *empty, survivor = pods
     stop([survivor])
@@ -155,8 +171,14 @@ def check_life(pods: list[Pod]) -> None:
     pods[0].run("starling", "cluster", "invite", "d")
     check_addresses(pods)
     check_update(pods)
+    check_silent_dns(pods)
     check_lost_volume(pods)
     check_lost_majority(pods)
+    pods[0].run("sh", "-c", "echo 'wet paper boats 77' | starling admin user create ada --role admin")
+    # Accounts change what clients may ask, and must not keep an empty server out.
+    stop(pods[:1], loses_volumes=True)
+    pods[0].start()
+    pods[0].wait("ready", pods[0].is_ready)
     stop(pods, loses_volumes=True)
     check_orders(pods)
 

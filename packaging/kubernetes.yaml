@@ -43,7 +43,8 @@ spec:
   # No server becomes ready alone, so none may wait for another to start.
   podManagementPolicy: Parallel
   updateStrategy: {type: RollingUpdate}
-  minReadySeconds: 5
+  # The cluster's DNS may keep a pod's former address for 30 seconds. All servers must know the new one before the next pod stops.
+  minReadySeconds: 35
   selector:
     matchLabels: {app.kubernetes.io/name: starling}
   template:

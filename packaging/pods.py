@@ -26,9 +26,12 @@ class Network:
     def __init__(self, program: Path) -> None:
         self.addresses: dict[str, str] = {}
         self.numbers = itertools.count(1)
+        self.resolves = True
         shutil.rmtree(SCRATCH, ignore_errors=True)
         SCRATCH.mkdir(parents=True)
         make_bridge()
+        # Otherwise the bridge would change its hardware address as pods come and go.
+        run("ip", "link", "set", "bridge", "address", "02:00:00:00:00:fe")
         (SCRATCH / "resolv.conf").write_text(f"nameserver {NETWORK}.254\nsearch {SEARCH_DOMAIN}\noptions ndots:5\n", encoding="ascii")
         for folder in ("/run", "/var/lib"):
             run("mount", "-t", "tmpfs", "-o", "mode=755", "tmpfs", folder)
@@ -57,7 +60,8 @@ class Network:
             if address and query[end + 1 : end + 3] == b"\0\1":
                 record = bytes.fromhex("c00c 0001 0001 00000005 0004") + socket.inet_aton(address)
             header = query[:2] + bytes([0x85, 0x80 if address else 0x83, 0, 1, 0, bool(record), 0, 0, 0, 0])
-            server.sendto(header + query[12 : end + 5] + record, client)
+            if self.resolves:
+                server.sendto(header + query[12 : end + 5] + record, client)
 
 
 class Pod:

@@ -4,7 +4,7 @@ import re
 from dataclasses import dataclass, field
 from pathlib import Path
 
-import yaml
+import yaml  # type: ignore[import-untyped]
 
 FOLDER = Path(__file__).parent
 SEARCH_DOMAIN = "default.svc.cluster.local"

@@ -20,10 +20,11 @@ final class ZeroMQPeerLink: PeerLink {
     }
 
     let target: PeerTarget
-    private let endpoint: Endpoint
-    /// The address family in which the host's name is looked up.
-    private var family: AddressFamily
-    private let open: (AddressFamily) throws(ZeroMQError) -> (main: Lane, bulk: Lane)
+    /// Nil if the target is an IP address.
+    private let lookup: PeerLookup?
+    /// The IP address to which the sockets connect; nil until the name is resolved.
+    private var address: Endpoint?
+    private let open: (Endpoint?) throws(ZeroMQError) -> (main: Lane, bulk: Lane)
     private var main: Lane
     private var bulk: Lane
     private let poller: Poller?
@@ -36,7 +37,7 @@ final class ZeroMQPeerLink: PeerLink {
             throw ZeroMQError("connect to \(target.address), which is not HOST:PORT", code: invalidArgument)
         }
         func lane(
-            _ messages: Int32, _ bytes: Int, isWatched: Bool, _ family: AddressFamily
+            _ messages: Int32, _ bytes: Int, isWatched: Bool, _ address: Endpoint?
         ) throws(ZeroMQError) -> Lane {
             var lane = Lane(sockets: [], budget: ByteBudget(limit: bytes))
             func add(_ option: SocketOption?) throws(ZeroMQError) {
@@ -50,7 +51,7 @@ final class ZeroMQPeerLink: PeerLink {
                     // Watch the socket before it connects. Otherwise the first news would be missed.
                     lane.watches.append(Watch(monitor: try SocketMonitor(of: socket, for: .connections)))
                 }
-                try socket.connect(to: endpoint, by: family)
+                if let address { try socket.connect(to: address, by: address.family) }
                 lane.sockets.append(socket)
             }
             switch security {
@@ -60,10 +61,10 @@ final class ZeroMQPeerLink: PeerLink {
             }
             return lane
         }
-        open = { (family) throws(ZeroMQError) in
-            var main = try lane(limits.queuedMessagesPerPeer, limits.queuedBytesPerPeer, isWatched: true, family)
+        open = { (address) throws(ZeroMQError) in
+            var main = try lane(limits.queuedMessagesPerPeer, limits.queuedBytesPerPeer, isWatched: true, address)
             let bulk = try lane(
-                limits.bulkQueuedMessagesPerPeer, limits.bulkQueuedBytesPerPeer, isWatched: false, family)
+                limits.bulkQueuedMessagesPerPeer, limits.bulkQueuedBytesPerPeer, isWatched: false, address)
             // Do this last, because the poller would keep the sockets open if a later step failed.
             if let poller {
                 for i in main.watches.indices { main.watches[i].item = poller.add(main.watches[i].monitor.socket) }
@@ -71,19 +72,20 @@ final class ZeroMQPeerLink: PeerLink {
             return (main, bulk)
         }
         self.target = target
-        self.endpoint = endpoint
         self.poller = poller
-        family = endpoint.family
-        (main, bulk) = try open(family)
+        lookup = endpoint.isName ? PeerLookup(endpoint) : nil
+        address = endpoint.isName ? nil : endpoint
+        (main, bulk) = try open(address)
     }
 
-    /// Changes to the other address family if the name has turned out to have no other addresses.
-    private func turnFamily() throws(ZeroMQError) {
-        let found = endpoint.family
-        guard !isConnected, found != family else { return }
+    /// Changes to the name's current address while there is no connection.
+    private func followName() throws(ZeroMQError) {
+        guard let lookup, !isConnected else { return }
+        lookup.renew()
+        guard let found = lookup.address, found != address else { return }
         let lanes = try open(found)
         close()
-        (family, main, bulk) = (found, lanes.main, lanes.bulk)
+        (address, main, bulk) = (found, lanes.main, lanes.bulk)
     }
 
     private static func socket(
@@ -140,7 +142,7 @@ final class ZeroMQPeerLink: PeerLink {
 
     func refresh() throws(TransportFailed) -> Bool {
         do throws(ZeroMQError) {
-            try turnFamily()
+            try followName()
             var isConnected = false
             for socket in main.sockets { if try socket.readiness.contains(.writable) { isConnected = true } }
             for socket in bulk.sockets { _ = try socket.readiness }
