@@ -63,7 +63,9 @@ extension WebPages {
                     url: PagePath.person($0.name) ?? PagePath.id(ofPerson: $0.name))
             },
             joining: viewer.user == nil ? rule.map { Self.joining($0, say) } : nil,
-            signUp: viewer.user == nil && rule?.isPublic == true ? "/signup" : nil, privacy: About.privacy(say))
+            signUp: viewer.user == nil && rule?.isPublic == true ? "/signup" : nil,
+            privacy: About.privacy(say, isClosed: viewer.access == .closed),
+            needsSignIn: viewer.user == nil && viewer.access == .closed)
         return page(view, template: "about")
     }
 
@@ -157,4 +159,6 @@ struct AboutView: FramedView {
     var joining: String?
     var signUp: String?
     var privacy: [String]
+    /// Whether the viewer is a visitor of a closed site.
+    var needsSignIn: Bool
 }

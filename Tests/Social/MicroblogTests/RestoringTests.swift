@@ -86,6 +86,19 @@ struct RestoringTests {
         }
     }
 
+    @Test("A site that was closed after the backup closes again, and does not federate")
+    func laterClosing() async throws {
+        try await FederatedMicroblog.use { site in
+            try await restore(site.test) { later in
+                later.access = .closed
+            } _: { blog in
+                #expect(blog.access.isClosed && blog.federation.setting?.state == .off)
+                let state = try await blog.restoring.latestState()
+                #expect(state.access == .closed)
+            }
+        }
+    }
+
     @Test("The site keeps the id of its first cluster, however often it is restored")
     func siteID() async throws {
         try await TestMicroblog.use { test in

@@ -27,8 +27,9 @@ struct ClosedSiteTests {
                     #expect(isSilent, name)
                     guard !VisitorRoutes.contains(route.method, route.pattern) else { continue }
                     let leadsAway = reply.headers["location"]?.hasPrefix(path == "/" ? "/about" : "/login?") == true
-                    // The tuplespace reads a request before it looks at the token.
-                    let isInvalid = route.options.counting == .byToken && !headers.isEmpty && reply.status >= 400
+                    // The tuplespace reads a request before it looks at the token. Legacy clients get errors with status 200.
+                    let hasFailed = reply.status >= 400 || reply.body.hasPrefix(#"{"code":"fail""#)
+                    let isInvalid = route.options.counting == .byToken && !headers.isEmpty && hasFailed
                     let isRefused = reply.status == 401 || leadsAway || isInvalid
                     #expect(isRefused, name)
                 }
@@ -44,6 +45,8 @@ struct ClosedSiteTests {
             for path in ["/about", "/login", "/livez", "/api/v2/instance", "/manifest.webmanifest"] {
                 #expect(try await club.client.get(path).status == 200, "\(path)")
             }
+            let about = try await club.client.get("/about").body
+            #expect(about.contains("This site is for members only") && !about.contains("Everybody can see"))
             let carol = TestBrowser(club.client, "carol")
             try await carol.signUp(invitedBy: club.admin)
             let new = try await club.post(["local_only": false], by: try await carol.application())

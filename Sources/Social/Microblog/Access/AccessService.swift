@@ -23,6 +23,7 @@ package struct AccessService: BlogService {
     package func set(_ access: SiteAccess, by administrator: Administrator) async throws {
         var transaction = try BlogTransaction(by: administrator, atLeast: .admin, access.steps)
         transaction.add(.auditEntry("access", administrator.name, access.rawValue))
+        transaction.federate(.nothing)
         if access != .open { try database.requireRichPosts() }
         if access == .closed {
             transaction.add(try await stepWithoutFederation())
@@ -48,7 +49,7 @@ package struct AccessService: BlogService {
                 steps += FederationAdmin.steps(to: setting, by: "operator")
             }
         }
-        try await database.commit(BlogTransaction(steps))
+        try await database.commit(BlogTransaction(steps, federating: .nothing))
     }
 
     // MARK: - Clients of the tuplespace

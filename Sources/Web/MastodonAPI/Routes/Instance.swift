@@ -37,7 +37,8 @@ extension MastodonAPI {
         on("v1/instance/privacy_policy") { call in
             guard let (text, changed) = microblog.site.privacy else {
                 return call.respond([
-                    "updated_at": .string(About.privacyDate), "content": .string(About.html(About.privacy())),
+                    "updated_at": .string(About.privacyDate),
+                    "content": .string(About.html(About.privacy(isClosed: microblog.access.isClosed))),
                 ])
             }
             return call.respond([

@@ -9,14 +9,18 @@ package enum About {
         say("Every server of the cluster keeps all posts. If yours stops, continue on another one.")
     }
 
-    package static func privacy(_ say: Language = About.english) -> [String] {
+    package static func privacy(_ say: Language = About.english, isClosed: Bool = false) -> [String] {
         [
             say(
                 "This server stores your user name, your profile, your posts and pictures, who you follow, mute and block, and what you like and bookmark. It stores only a hash of your password, and an e-mail address only if you add one."
             ),
-            say(
-                "Everybody can see your profile, who you follow, and your public posts. You choose who can read each post. The people who run the servers can read everything."
-            ),
+            isClosed
+                ? say(
+                    "While this site is closed to visitors, only members can see your profile and your posts. The people who run the servers can read everything."
+                )
+                : say(
+                    "Everybody can see your profile, who you follow, and your public posts. You choose who can read each post. The people who run the servers can read everything."
+                ),
             say(
                 "If this site is connected to other instances, posts also go to those of your readers there. The people who run them can read these posts, and may keep them."
             ),

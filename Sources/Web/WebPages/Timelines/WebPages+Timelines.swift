@@ -102,7 +102,9 @@ extension WebPages {
             olderURL: page.hasOlder ? page.oldest.map { "\(words.path)?before=\($0)" } : nil)
         view.subheading = words.subheading
         view.stream = page.isNewest ? LiveList.timeline(timeline, tab).address(from: page.newest) : nil
-        view.feed = Feed.isPresent(for: timeline) ? Feed.path(of: timeline, tab ?? .posts, .atom) : nil
+        view.feed =
+            Feed.isPresent(for: timeline) && viewer.access != .closed
+            ? Feed.path(of: timeline, tab ?? .posts, .atom) : nil
         addActivity(to: &view, timeline, reader)
         view.form = form(timeline, isNewest: page.isNewest, path: words.path, topics: view.topics, viewer: viewer)
         var (statuses, pinned) = (page.statuses, [Status]())
