@@ -66,7 +66,8 @@ def set_up(a: Machine, b: Machine, c: Machine) -> None:
     a.run(WRITE)
     expect(b, to_b, "its setup was undone", code=5)
     b.run("! test -e /etc/starling/b.yaml && ! systemctl is-active starling@b")
-    a.run("! starling cluster members | grep 192.168")
+    # Servers remember a request to join for ten seconds.
+    a.wait("starling cluster members > /tmp/members && ! grep 192.168 /tmp/members")
     expect(b, f"{to_b} --address 203.0.113.2 --listen '*'", "b is a voter")
     expect(c, f"{to_c} --address 203.0.113.3 --listen {c.address}", "c is a voter")
     expect(c, "starling setup --yes", "up to date")
