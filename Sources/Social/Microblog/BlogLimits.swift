@@ -46,7 +46,7 @@ package enum BlogLimits {
     /// The mails that were given up, and that admins still see.
     package static let failedMails = 100
     /// The accounts with one address that get a password link if somebody enters this address.
-    static let accountsPerReset = 10
+    package static let accountsPerReset = 10
     static let mailQuoteLength = 5_000
     static let mailLoginBytes = 1_000
     static let mailAuthorityBytes = 16_384
