@@ -146,7 +146,7 @@ let social = folder(
             [
                 "WebResources", "ByteCoding", "CSQLite", "InputFiles", "Localization", "Timeouts", "Sodium", "Blobs",
                 "Pictures",
-                "TupleSpace", "TupleJSON", "RichText", "Federation", "SMTP", heap,
+                "TupleSpace", "TupleJSON", "RichText", "Federation", "SMTP", heap, crypto, cryptoExtras,
             ]),
         module(
             "AccountArchives",
@@ -504,7 +504,8 @@ let otherTests: [Target] = [
             "Microblog/conversation.py", "Microblog/mastodon_arrangements.py", "Microblog/mastodon_daily.py",
             "Microblog/mastodon_functions.py", "Microblog/mastodon_py.py", "Microblog/people.py",
             "Microblog/streams.py", "Microblog/support.py", "Microblog/toot_cli.py", "Browser/journey.py",
-            "Browser/browsing.py", "Browser/outages.py", "Browser/people.py", "Federation/peer.py",
+            "Browser/browsing.py", "Browser/outages.py", "Browser/second_factors.py", "Browser/people.py",
+            "Federation/peer.py",
             "Federation/being_followed.py",
             "Federation/following.py", "Federation/moving.py",
         ]),

@@ -23,6 +23,7 @@ struct AdminCommand: ParsableCommand {
             InviteCommand.self,
             SignUpCommand.self, AppealCommand.self, AccessCommand.self,
             AnnouncementCommand.self, MailCommand.self, UsageCommand.self, AuditCommand.self,
+            SecondFactorCommand.self,
             TokenCommand.self,
             PolicyCommand.self,
         ])

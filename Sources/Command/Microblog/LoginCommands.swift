@@ -1,3 +1,4 @@
+import Microblog
 import ArgumentParser
 import Foundation
 import NIOHTTP1
@@ -32,18 +33,21 @@ struct LoginCommand: AsyncParsableCommand {
     @OptionGroup var options: WebOptions
     @Argument(help: "Your user name.")
     var name: String
+    @Option(help: "A code from your authenticator app, or a recovery code, if you have a second factor.")
+    var code: String?
 
     func run() async throws {
         // Do not use a saved token, because it may have been revoked.
         let client = try await WebClient.find(options.connection, options.web, token: "")
         let password = try Passwords.ask("Password of \(name): ")
-        let host = ProcessInfo.processInfo.hostName
-        let answer = try await client.ask(
-            "/api/starling/keys", [], .POST,
-            fields: [
-                "name": .string(name), "password": .string(password),
-                "application": .string("starling login on \(host)"),
-            ])
+        let answer: JSON
+        do {
+            answer = try await requestKey(client, password: password, code: code)
+        } catch let error as CLIError where "\(error)" == BlogError.codeNeeded.description {
+            guard isatty(STDIN_FILENO) == 1 else { throw CLIError(.notPermitted, "\(error) Give it with --code.") }
+            let code = try Passwords.ask("Code from your authenticator app, or a recovery code: ")
+            answer = try await requestKey(client, password: password, code: code)
+        }
         guard let token = answer.member("token"), let known = answer.member("name") else {
             throw CLIError(.failed, "the server sent no access token")
         }
@@ -51,6 +55,15 @@ struct LoginCommand: AsyncParsableCommand {
         let settings = try options.connection.settings([.web: options.web])
         _ = try SavedLogin(name: known, token: token, web: settings[.web], servers: settings[.servers]).save()
         Terminal.line(options.json ? (["name": .string(known)] as JSON).text : "you are \(known) now")
+    }
+
+    private func requestKey(_ client: WebClient, password: String, code: String?) async throws -> JSON {
+        try await client.ask(
+            "/api/starling/keys", [], .POST,
+            fields: [
+                "name": .string(name), "password": .string(password), "code": .string(code ?? ""),
+                "application": .string("starling login on \(ProcessInfo.processInfo.hostName)"),
+            ])
     }
 }
 

@@ -51,6 +51,17 @@ package enum BlogLimits {
     static let mailLoginBytes = 1_000
     static let mailAuthorityBytes = 16_384
 
+    // MARK: - Second factors
+
+    package static let passkeys = 10
+    package static let passkeyLabelLength = 60
+    /// The size of a public key. RSA with 8,192 bits fits.
+    static let passkeyBytes = 1_100
+    static let passkeyResponseBytes = 16_384
+    package static let recoveryCodes = 10
+    /// The time for the second step of a sign-in, and for adding a factor.
+    package static let ticketMilliseconds: UInt64 = 600_000
+
     // MARK: - People and topics
 
     package static let follows = 7_500

@@ -89,7 +89,8 @@ package final class Microblog: Sendable {
             database: database, blobs: settings.blobs, processor: settings.pictures, videos: settings.videos,
             uploads: UploadSpace(directory: directory), looseImageMilliseconds: settings.looseImageMilliseconds)
         let sessions = SessionService(
-            database: database, passwords: PasswordHasher(cost: .init(rounds: settings.passwordRounds)))
+            database: database, passwords: PasswordHasher(cost: .init(rounds: settings.passwordRounds)),
+            secondFactors: SecondFactorService(database: database, restoredAt: settings.restored?.time))
         let timelines = TimelineService(database: database, words: SearchIndex(directory: settings.directory, log: log))
         let federation = FederationService(database: database, place: settings.place)
         let posts = PostService(

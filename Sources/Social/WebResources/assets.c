@@ -124,6 +124,9 @@ static const unsigned char tools_js[] = {
 static const unsigned char form_js[] = {
 #embed "Assets/Script/form.js"
 };
+static const unsigned char passkeys_js[] = {
+#embed "Assets/Script/passkeys.js"
+};
 static const unsigned char push_js[] = {
 #embed "Assets/Script/push.js"
 };
@@ -203,6 +206,7 @@ const struct web_resource web_assets[] = {
     {"attachments.js", attachments_js, sizeof attachments_js},
     {"tools.js", tools_js, sizeof tools_js},
     {"form.js", form_js, sizeof form_js},
+    {"passkeys.js", passkeys_js, sizeof passkeys_js},
     {"push.js", push_js, sizeof push_js},
     {"scripted.css", scripted_css, sizeof scripted_css},
     {"worker.js", worker_js, sizeof worker_js},

@@ -70,6 +70,21 @@ static const unsigned char decision_mustache[] = {
 static const unsigned char decisions_mustache[] = {
 #embed "Templates/decisions.mustache"
 };
+static const unsigned char security_mustache[] = {
+#embed "Templates/security.mustache"
+};
+static const unsigned char passkey_mustache[] = {
+#embed "Templates/passkey.mustache"
+};
+static const unsigned char authenticator_mustache[] = {
+#embed "Templates/authenticator.mustache"
+};
+static const unsigned char recoverycodes_mustache[] = {
+#embed "Templates/recoverycodes.mustache"
+};
+static const unsigned char adminfactors_mustache[] = {
+#embed "Templates/adminfactors.mustache"
+};
 static const unsigned char devices_mustache[] = {
 #embed "Templates/devices.mustache"
 };
@@ -278,6 +293,11 @@ const struct web_resource web_templates[] = {
     {"data.mustache", data_mustache, sizeof data_mustache},
     {"decision.mustache", decision_mustache, sizeof decision_mustache},
     {"decisions.mustache", decisions_mustache, sizeof decisions_mustache},
+    {"security.mustache", security_mustache, sizeof security_mustache},
+    {"passkey.mustache", passkey_mustache, sizeof passkey_mustache},
+    {"authenticator.mustache", authenticator_mustache, sizeof authenticator_mustache},
+    {"recoverycodes.mustache", recoverycodes_mustache, sizeof recoverycodes_mustache},
+    {"adminfactors.mustache", adminfactors_mustache, sizeof adminfactors_mustache},
     {"devices.mustache", devices_mustache, sizeof devices_mustache},
     {"adminannouncements.mustache", adminannouncements_mustache, sizeof adminannouncements_mustache},
     {"announcement.mustache", announcement_mustache, sizeof announcement_mustache},

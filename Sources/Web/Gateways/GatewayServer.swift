@@ -133,9 +133,10 @@ package struct GatewayServer: Sendable {
             microblog: microblog, cluster: cluster, push: PushSubscriber(microblog: microblog),
             isDemo: configuration.isDemo)
         let passwords = PasswordGuard(microblog: microblog, limits: limits)
-        let tuples = TupleRoutes(
+        var tuples = TupleRoutes(
             store: store, cluster: cluster, openRequests: openRequests, positions: positions,
             heartbeat: configuration.heartbeat)
+        tuples.sealed = (BlogSpaces.credentials, { [microblog] in try await microblog.accounts.hasAccounts() })
         let pages = WebPages(
             microblog: microblog, cluster: cluster, positions: positions, limits: limits, sessions: sessions,
             passwords: passwords, setupSecret: configuration.setupSecret ?? Secret().text, tuples: tuples)

@@ -16,6 +16,8 @@ package struct TupleRoutes: Sendable {
     /// The time between two heartbeats on an event stream.
     package let heartbeat: Duration
     private let largeReads = LargeReads()
+    /// A space whose tuples no caller may use while the condition holds.
+    package var sealed: (space: String, applies: @Sendable () async throws -> Bool)?
 
     package init(
         store: any SharedTupleStore, cluster: any ClusterView, openRequests: OpenRequests, positions: LatestPosition,
@@ -51,8 +53,12 @@ package struct TupleRoutes: Sendable {
             _ method: HTTPRequest.Method, _ pattern: String, by threads: Routes.Threads? = nil,
             _ handler: @escaping @Sendable (TupleRoutes, RequestContext) async throws -> Response
         ) {
+            let usesTuples = pattern.hasPrefix(space) && !pattern.hasSuffix("/policy")
             routes.on(method, pattern, by: threads) { context in
-                try await acting(for: context) { try await handler(try $0.inSession(context), context) }
+                try await acting(for: context) {
+                    if usesTuples { try await checkIsNotSealed(context.parameter("space")) }
+                    return try await handler(try $0.inSession(context), context)
+                }
             }
         }
         on(.post, "\(space)/tuples") { try await $0.write($1) }
@@ -150,6 +156,7 @@ package struct TupleRoutes: Sendable {
         var fields = try RequestFields(body)
         let transaction = try fields.statement()
         try fields.finish(allowing: "alternatives, timeout")
+        try await checkIsNotSealed(transaction)
         if transaction.holds, !(store is CommandInSession) {
             throw APIError.malformed(
                 "a guard holds a tuple for a session: name yours in Starling-Session, or use 'take'")

@@ -74,6 +74,9 @@ package struct WebPages: Sendable {
             return try asset.response(to: context)
         }
         addSignIn(to: &routes)
+        addSecondStep(to: &routes)
+        addSecurity(to: &routes)
+        addAdminFactors(to: &routes)
         addNewcomers(to: &routes)
         addAccount(to: &routes)
         addOwnData(to: &routes)

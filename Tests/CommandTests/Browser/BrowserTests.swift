@@ -16,6 +16,11 @@ struct BrowserTests {
         }
     }
 
+    @Test("a passkey and an authenticator app are added at one server, and work once at another")
+    func secondFactors() async throws {
+        try await run("second_factors.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }
+    }
+
     @Test("a reader opens posts by click and key, answers notifications in place, and reaches every menu")
     func reading() async throws {
         try await run("reading.py", servers: 1) { _ in [] }

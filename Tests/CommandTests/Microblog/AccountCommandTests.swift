@@ -146,6 +146,11 @@ struct AccountCommandTests {
             let link = "http://\(cluster.httpAddress("a"))/signup?invitation=\(invitation)"
             #expect(invited.errors.contains(link), "\(invited.errors)")
             #expect(try await cluster.run(["admin", "sign-up", "closed"]).output == "sign-up is closed now\n")
+            #expect(
+                try await cluster.run(["admin", "second-factor", "staff", "required"]).output.contains("is required"))
+            #expect(
+                try await cluster.run(["admin", "second-factor", "reset", "bob"]).output == "bob has no second factor\n"
+            )
         }
     }
 

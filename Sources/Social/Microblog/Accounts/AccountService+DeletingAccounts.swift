@@ -195,6 +195,7 @@ extension AccountService {
         try await database.takeAll(Template([own] + any(5)), BlogSpaces.media)
         try await database.takeAll(SessionService.passwordLink(of: name), BlogSpaces.credentials)
         try await database.takeAll(SessionService.dataTicket(of: name), BlogSpaces.credentials)
+        try await sessions.secondFactors.deleteAll(of: name)
         try await database.takeAll(SessionService.credential(of: name), BlogSpaces.credentials)
     }
 

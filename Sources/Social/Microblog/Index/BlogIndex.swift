@@ -143,7 +143,9 @@ package final class BlogIndex: Sendable {
             guard let session = state.accounts.sessions[digest], let account = state.accounts[session.name.key],
                 account.standing == .active
             else { return nil }
-            return SignedInUser(account: account, session: session)
+            var user = SignedInUser(account: account, session: session)
+            user.lacksSecondFactor = session.kind == .browser && state.settings.factors.isUnmet(by: account)
+            return user
         }
     }
 

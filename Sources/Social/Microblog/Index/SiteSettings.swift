@@ -18,9 +18,11 @@ struct SiteSettings: Sendable {
     private(set) var mail: UInt64?
     /// Nil unless an admin has made rules against spam.
     private(set) var spam: SpamFilter?
+    private(set) var factors = StaffFactorRule()
 
     /// Applies a tuple of the settings, and ignores those of other kinds. Removing a tuple that a newer one has replaced changes nothing.
     mutating func change(_ fields: [Value], _ id: UInt64, isPresent: Bool) {
+        factors.change(fields, isPresent: isPresent)
         if let new = Site(fields) {
             if isPresent { site = (id, new) } else if site.id == id { site = (0, Site()) }
         } else if fields.count == 2, fields[0].text == SiteLook.accentKind, let number = fields[1].int {

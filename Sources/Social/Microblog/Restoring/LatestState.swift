@@ -20,6 +20,8 @@ struct LatestState: Equatable, Sendable {
     var reasons: [String: String] = [:]
     /// The tuples with the hashes of passwords, by account key.
     var passwords: [String: [Value]] = [:]
+    /// By account key.
+    var factors: [String: SecondFactors] = [:]
     /// The digests of all tokens, also of those that belong to sessions.
     var tokens: Set<TokenDigest> = []
     /// In ascending order.
@@ -63,6 +65,7 @@ struct LatestState: Equatable, Sendable {
         }
         for (key, reason) in reasons { add(["reason", key, reason].map { .string($0) }) }
         for fields in passwords.values { add([.string("password")] + fields) }
+        for record in factors.values { add(record.fields) }
         for token in tokens { add([.string("token"), .string(token.text)]) }
         for fields in blocks { add([.string("block")] + fields) }
         for rule in rules { add([.string("rule")] + rule.fields) }
@@ -130,6 +133,9 @@ struct LatestState: Equatable, Sendable {
         case ("password", 8):
             guard let key = fields[1].text else { return false }
             passwords[key] = Array(fields[1...])
+        case ("second factors", 4):
+            guard let record = SecondFactors(fields) else { return false }
+            factors[record.key] = record
         case ("token", 2):
             guard let digest = fields[1].text.flatMap({ TokenDigest($0) }) else { return false }
             tokens.insert(digest)

@@ -45,6 +45,9 @@ extension RestoreService {
     /// - Returns: false if the state cannot be read now.
     private func saveLatestState() async -> Bool {
         guard index.isComplete, database.knownSecret != nil,
+            // Until a restore has replaced the backup's second factors, they must not pass for the latest ones.
+            await log.attempt(to: "read the latest state", { try await sessions.secondFactors.restoreProgress(.local) })
+                == .done,
             let latest = await log.attempt(to: "read the latest state", { try await latestState() })
         else { return false }
         await save(latest)
@@ -80,6 +83,7 @@ extension RestoreService {
         for stored in try await database.readAll(LatestState.passwordTemplate, from: BlogSpaces.credentials) {
             latest.passwords[stored.tuple.fields[0].text ?? ""] = stored.tuple.fields
         }
+        latest.factors = try await sessions.secondFactors.all(.local)
         try await addBlocks(to: &latest)
         latest.reasons = try await database.suspensionReasons()
         latest.tokens = Set(try await admin.allTokens(consistency: .local).map(\.digest))

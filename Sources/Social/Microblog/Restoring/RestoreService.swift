@@ -32,6 +32,8 @@ package struct RestoreService: BlogService {
         // Do this first, before people add new ones.
         let tokens = try await tokensOfBackup(restored)
         try await MailQueue(database: database).dropMails(ofBackupRestoredAt: restored.time)
+        try await sessions.secondFactors.beginRestore(restored)
+        var factors: [String: SecondFactors] = [:]
         // The index of a large site takes some minutes, and does not tell when it is complete.
         while !index.isComplete { try await Task.sleep(for: .milliseconds(200)) }
         if let later = laterState(of: restored) {
@@ -39,6 +41,7 @@ package struct RestoreService: BlogService {
             // A backup that is newer than the other state has nothing to learn from it.
             if now.isOlder(than: later, restoredAt: restored.time, clock) {
                 try await AccessService(database: database).restore(later.access)
+                factors = later.factors
                 // No backup can know of itself.
                 if let last = later.lastBackup, last.time > now.lastBackup?.time ?? 0 {
                     try await backups.site.remember(last)
@@ -68,6 +71,7 @@ package struct RestoreService: BlogService {
                 try await repeatDecisions(of: later)
             }
         }
+        try await sessions.secondFactors.finishRestore(restored, later: factors)
         let origin = SiteOrigin(cluster: known?.cluster ?? restored.cluster, restored: restored.time)
         let steps: [Transaction.Step] = [
             .takeIfAny(space: BlogSpaces.settings, .init(SiteOrigin.template)),

@@ -105,9 +105,13 @@ package struct SignedInUser: Equatable, Sendable {
     package var session: SessionRecord
     /// Whether the request is one for moderators, and the application has the scope for it.
     package private(set) var isModerating = false
+    /// Whether this is the browser of a moderator or admin who must add a second factor. It has only a user's rights until then.
+    package internal(set) var lacksSecondFactor = false
     package var name: AccountName { account.name }
     /// The user's role in this request. Otherwise, an application without the scope `admin` has only the rights of an ordinary user.
-    package var role: Account.Role { session.scopes.allow("admin") || isModerating ? account.role : .user }
+    package var role: Account.Role {
+        (session.scopes.allow("admin") || isModerating) && !lacksSecondFactor ? account.role : .user
+    }
 
     package init(account: Account, session: SessionRecord) { (self.account, self.session) = (account, session) }
 
@@ -115,7 +119,7 @@ package struct SignedInUser: Equatable, Sendable {
     /// - Parameter scope: the scope that the request needs, such as `admin:write:reports`.
     /// - Returns: nil if the application does not have the scope, or the user is no moderator.
     package func moderating(by scope: String) -> SignedInUser? {
-        guard session.scopes.allow(scope), account.role >= .moderator else { return nil }
+        guard session.scopes.allow(scope), account.role >= .moderator, !lacksSecondFactor else { return nil }
         var user = self
         user.isModerating = true
         return user

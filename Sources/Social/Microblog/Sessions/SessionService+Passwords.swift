@@ -6,6 +6,7 @@ struct PasswordProof: Sendable {
     var account: Account
     /// Finds the stored hash.
     fileprivate var credential: Template
+    var hash: [UInt8]
 
     /// Fails if the password has changed since. Every transaction that relies on the proof must include this step.
     var step: Transaction.Step { .read(space: BlogSpaces.credentials, .init(credential)) }
@@ -33,7 +34,7 @@ extension SessionService {
         guard account.standing == .active || evenIfSuspended else {
             throw try await database.refusal(ofSuspended: account.name)
         }
-        return PasswordProof(account: account, credential: Template(exactly: found))
+        return PasswordProof(account: account, credential: Template(exactly: found), hash: found.last?.bytes ?? [])
     }
 
     /// Asks for an admin's password before something that cannot be undone, and logs the action.

@@ -42,24 +42,30 @@ package struct ApplicationGrant: Equatable, Sendable {
 extension SessionService {
     /// Signs in with name and password: a browser, or an application in which the user has just signed up.
     /// - Returns: the session with its secret.
+    /// - Throws: `codeNeeded` if the account has a second factor: see `beginSignIn`.
     package func signIn(
         name: AccountName, password: String, application: String, as kind: SessionRecord.Kind = .browser,
         scopes: Scopes = .all
     ) async throws -> NewSession {
         let proof = try await checkPassword(password, of: name)
-        return try await open(proof.account, kind, application: application, scopes: scopes, asking: [proof.step])
+        let steps = try await authorization(by: proof, code: nil, for: kind)
+        return try await open(proof.account, kind, application: application, scopes: scopes, asking: steps)
     }
 
     /// Makes a key for programs. It is also valid at the tuplespace's own interfaces, until it is revoked.
-    package func makeKey(name: AccountName, password: String, application: String) async throws -> NewSession {
+    /// - Parameter code: the second factor, if the account has one.
+    package func makeKey(name: AccountName, password: String, code: String? = nil, application: String) async throws
+        -> NewSession
+    {
         let proof = try await checkPassword(password, of: name)
+        let steps = try await authorization(by: proof, code: code, for: .key)
         let (account, secret) = (proof.account, Secret())
         let roles = account.role == .user ? [] : [account.role.rawValue]
         // Add the token first, while nobody has its secret. If the account loses its rights after this, the token is found and removed. If it lost
         // them before, no session is opened.
         _ = try await admin.setToken(TokenRecord(digest: secret.digest, user: account.name.text, roles: roles))
         do {
-            return try await open(account, .key, application: application, secret: secret, asking: [proof.step])
+            return try await open(account, .key, application: application, secret: secret, asking: steps)
         } catch {
             await log.attempt(to: "remove an unused token") { try await admin.removeToken(secret.digest) }
             throw error
@@ -70,7 +76,7 @@ extension SessionService {
     /// - Parameters:
     ///   - guarded: something that can be used only once, such as a code.
     ///   - steps: further steps that must succeed in the same transaction.
-    private func open(
+    func open(
         _ account: Account, _ kind: SessionRecord.Kind, application: String, scopes: Scopes = .all, origin: String = "",
         secret: Secret = Secret(), authorizedBy guarded: Transaction.Guard = .always,
         asking steps: [Transaction.Step] = []
@@ -106,7 +112,9 @@ extension SessionService {
             let account = try await database.currentAccount(record.name),
             account.standing == .active
         else { return nil }
-        return SignedInUser(account: account, session: record)
+        var user = SignedInUser(account: account, session: record)
+        if record.kind == .browser { user.lacksSecondFactor = try await secondFactors.isMissing(for: account) }
+        return user
     }
 
     /// The user's sessions, newest first.
@@ -156,6 +164,10 @@ extension SessionService {
         return Revocation(sessions: sessions, tokens: try await endTokens(of: name, but: kept))
     }
 
+    func endBrowserSessions(of name: AccountName, but kept: SessionRecord? = nil) async throws {
+        _ = try await end(.strings(nil, name.text, SessionRecord.Kind.browser.rawValue, nil, nil, nil), but: kept)
+    }
+
     /// Ends a user's keys and tokens, because their rights have changed.
     @discardableResult
     func endKeys(of name: AccountName) async throws -> Revocation {
@@ -188,6 +200,7 @@ extension SessionService {
 
     /// - Returns: the code that the application exchanges for a token: once, within ten minutes.
     package func grant(_ grant: ApplicationGrant, by user: SignedInUser) async throws -> String {
+        if user.lacksSecondFactor { throw BlogError.staffNeedFactor }
         let code = Secret(prefix: "")
         let fields = [
             "code", code.digest.text, user.name.text, grant.client, grant.application, grant.redirect,

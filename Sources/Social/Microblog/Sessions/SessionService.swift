@@ -2,4 +2,5 @@
 package struct SessionService: BlogService {
     let database: BlogDatabase
     let passwords: PasswordHasher
+    package let secondFactors: SecondFactorService
 }

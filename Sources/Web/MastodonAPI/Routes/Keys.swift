@@ -13,7 +13,8 @@ extension MastodonAPI {
             let password = try call.parameters.required("password")
             let signedIn = try await passwords.check(.stranger(name: name), call.context) {
                 try await microblog.sessions.makeKey(
-                    name: name, password: password, application: call.parameters["application"] ?? "A program")
+                    name: name, password: password, code: call.parameters["code"],
+                    application: call.parameters["application"] ?? "A program")
             }
             return call.respond([
                 "token": .string(signedIn.secret), "name": .name(signedIn.user.name),

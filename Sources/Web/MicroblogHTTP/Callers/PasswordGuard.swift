@@ -2,7 +2,7 @@ import HTTPServer
 import Microblog
 import TupleSpace
 
-/// Limits the guessing of passwords. It counts only wrong passwords, and nobody's wrong attempts lock out somebody else.
+/// Limits the guessing of passwords and second factors. It counts only wrong ones, and nobody's wrong attempts lock out somebody else.
 package struct PasswordGuard: Sendable {
     /// A person whose password is checked.
     package enum Claimant: Sendable {
@@ -12,6 +12,8 @@ package struct PasswordGuard: Sendable {
         case stranger(name: AccountName, browser: String? = nil)
         /// Somebody who is signed in, and must repeat the password.
         case user(SignedInUser)
+        /// Somebody who signs in with a passkey alone, and types no name.
+        case passkeyHolder
         /// Somebody who makes the first account.
         case founder
     }
@@ -93,7 +95,7 @@ package struct PasswordGuard: Sendable {
             if let browser { return [(.wrong, "\(key) in \(browser)")] }
             return [(.wrong, "\(key) at \(network)"), (.wrongForName, key), (.wrongFromAddress, network)]
         case .user(let user): return [(.wrong, "session \(user.session.digest.text)")]
-        case .founder: return [(.wrongFromAddress, network)]
+        case .founder, .passkeyHolder: return [(.wrongFromAddress, network)]
         }
     }
 
@@ -101,7 +103,7 @@ package struct PasswordGuard: Sendable {
         switch claimant {
         case .stranger(let name, _): microblog.accounts.account(named: name)?.name.text ?? "an unknown user name"
         case .user(let user): user.name.text
-        case .founder: "nobody"
+        case .founder, .passkeyHolder: "nobody"
         }
     }
 }

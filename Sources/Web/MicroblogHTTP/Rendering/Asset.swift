@@ -35,6 +35,7 @@ package struct Asset: Sendable {
     /// The script of the post form. Only pages with that form load it.
     package static let composerScript = Asset("composer.js", "text/javascript; charset=utf-8", PageScript.composer)
     /// The script with which the devices page subscribes to notifications.
+    package static let passkeyScript = Asset("passkeys.js", "text/javascript; charset=utf-8", PageScript.passkeys)
     package static let pushScript = Asset("push.js", "text/javascript; charset=utf-8", PageScript.push)
     /// The service worker. It gets clicks past a dead machine, and shows a page of ours when no server responds.
     package static let worker = Asset("worker.js", "text/javascript; charset=utf-8", PageScript.worker)
@@ -48,7 +49,9 @@ package struct Asset: Sendable {
     package static let smallIcon = Asset("starling-192.png", "image/png", Resource.bytes("starling-192.png"))
     /// The picture of this site that apps show before people sign in: 1200 by 630 pixels.
     package static let thumbnail = Asset("thumbnail.png", "image/png", Resource.bytes("thumbnail.png"))
-    package static let all = [script, composerScript, pushScript, bird, manifest, icon, smallIcon, thumbnail]
+    package static let all = [
+        script, composerScript, pushScript, passkeyScript, bird, manifest, icon, smallIcon, thumbnail,
+    ]
 
     /// The stylesheet. Every page contains it, so that a browser can paint the page without another request.
     package static let style = PageStyle.packed(

@@ -54,6 +54,7 @@ struct FormPage: FramedView {
     /// Links below the form.
     var links: [Link] = []
     var help: Help?
+    var passkey: PasskeyForm?
 
     struct Link: Sendable {
         var text: String

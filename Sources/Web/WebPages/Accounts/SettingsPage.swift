@@ -5,6 +5,7 @@ import Microblog
 enum SettingsPage: String, CaseIterable {
     case profile = "/account"
     case account = "/account/password"
+    case security = "/account/security"
     case devices = "/account/devices"
     case email = "/account/email"
     case preferences = "/account/preferences"
@@ -22,6 +23,7 @@ enum SettingsPage: String, CaseIterable {
         switch self {
         case .profile: say("Profile")
         case .account: say("Account")
+        case .security: say("Security")
         case .devices: say("Devices")
         case .email: say("E-mail")
         case .preferences: say("Preferences")

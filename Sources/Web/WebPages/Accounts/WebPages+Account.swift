@@ -61,11 +61,12 @@ extension WebPages {
 
     /// Performs an action that needs a signed-in user's password. If it is wrong, the message does not doubt the name, as the one for signing in
     /// does.
+    @discardableResult
     func asked<T: Sendable>(
         _ user: SignedInUser, _ context: RequestContext, _ body: @Sendable () async throws -> T
-    ) async throws {
+    ) async throws -> T {
         do {
-            try await passwords.check(.user(user), context, body)
+            return try await passwords.check(.user(user), context, body)
         } catch let problem as BlogError where problem == BlogError.wrongPassword {
             throw BlogError(.notAllowed, "Your current password is wrong.")
         }

@@ -26,12 +26,11 @@ extension WebPages {
             let (code, password, viewer) = (entered["code"] ?? "", entered["password"] ?? "", try await viewer(context))
             do {
                 let agent = Self.agent(context)
-                let signedIn = try await passwords.inTurn(context) {
+                let progress = try await passwords.inTurn(context) {
                     let name = try await microblog.sessions.choosePassword(password, by: code).name
-                    return try await microblog.sessions.signIn(name: name, password: password, application: agent)
+                    return try await microblog.sessions.beginSignIn(name: name, password: password, application: agent)
                 }
-                if let former = viewer.user { try? await microblog.sessions.signOut(former) }
-                return try await welcome(signedIn, context)
+                return try await proceed(progress, viewer, context)
             } catch { return try again(await newPasswordForm(viewer, code: code), error) }
         }
     }

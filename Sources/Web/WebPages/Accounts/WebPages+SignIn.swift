@@ -14,7 +14,7 @@ extension WebPages {
             let query = try context.query(allowing: "back", "other")
             let back = Self.own(query["back"])
             if viewer.user != nil, query["other"] == nil { return .redirect(back) }
-            return show(await signInForm(viewer, back: back))
+            return show(await signInForm(viewer, context, back: back))
         }
         routes.on(.post, "/login") { try await signIn($0) }
         routes.on(.post, "/logout") { context in
@@ -66,7 +66,7 @@ extension WebPages {
 
     // MARK: - In
 
-    private func signInForm(_ viewer: Viewer, back: String) async -> FormPage {
+    func signInForm(_ viewer: Viewer, _ context: RequestContext, back: String) async -> FormPage {
         let say = viewer.say
         var form = await form(
             say("Sign in"), viewer, action: "/login", button: say("Sign in"),
@@ -83,6 +83,12 @@ extension WebPages {
                     "You are signed in as \(user.name). If somebody else signs in now, \(user.name) is signed out in this browser."
                 )
             ]
+        }
+        let party = RelyingParty(context)
+        if party.allowsPasskeys, microblog.sessions.secondFactors.areInUse {
+            form.passkey = PasskeyForm(
+                action: "/login/passkey", button: say("Use a passkey"), options: party.requestOptions(),
+                explainsAbsence: false)
         }
         // Keep `back`, because an app may wait for the new user to return.
         form.links = [
@@ -102,7 +108,7 @@ extension WebPages {
     }
 
     /// The people who can help users that cannot sign in.
-    private func helpers(_ say: Language) -> String {
+    func helpers(_ say: Language) -> String {
         let contact = microblog.site.current.contact
         guard contact.isEmpty else { return contact }
         let admins = microblog.accounts.admins.prefix(3).map { "@\($0.name)" }
@@ -120,16 +126,14 @@ extension WebPages {
         let entered = try await Parameters.read(context)
         let viewer = try await viewer(context, sending: entered)
         let (name, back) = (AccountName(entered["name"] ?? ""), Self.own(entered["back"]))
-        let form = await signInForm(viewer, back: back)
+        let form = await signInForm(viewer, context, back: back)
         do {
             let browser = try await sessions.knownBrowser(context, name)
             let (password, agent) = (entered["password"] ?? "", Self.agent(context))
-            let signedIn = try await passwords.check(.stranger(name: name, browser: browser), context) {
-                try await microblog.sessions.signIn(name: name, password: password, application: agent)
+            let progress = try await passwords.check(.stranger(name: name, browser: browser), context) {
+                try await microblog.sessions.beginSignIn(name: name, password: password, application: agent)
             }
-            // A browser has one user at a time. The new user stays signed in, even if the former one cannot be signed out.
-            if let former = viewer.user { try? await microblog.sessions.signOut(former) }
-            return try await welcome(signedIn, context, to: back)
+            return try await proceed(progress, viewer, context, to: back)
         } catch { return try again(form, error) }
     }
 

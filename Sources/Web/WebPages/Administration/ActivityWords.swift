@@ -15,6 +15,7 @@ enum ActivityWords {
         let who = String(record.who.text.prefix(64))
         return aboutPeople(record, who, String(record.about.prefix(64)), say)
             ?? aboutDecisions(record, who, String(record.about.prefix(64)), say)
+            ?? aboutSecondFactors(record, who, say)
             ?? aboutThePlace(record, who, String(record.about.prefix(64)), say)
             ?? "\(who): \(record.what) \(record.about.prefix(64)) \(record.detail.prefix(200))"
     }

@@ -9,6 +9,7 @@ enum AdminPage: String, CaseIterable {
     case people = "/admin/people"
     case invitations = "/admin/invitations"
     case access = "/admin/access"
+    case secondFactors = "/admin/second-factors"
     case topics = "/admin/topics"
     case announcements = "/admin/announcements"
     case log = "/admin/log"
@@ -30,6 +31,7 @@ enum AdminPage: String, CaseIterable {
         case .people: say("People")
         case .invitations: say("Invitations")
         case .access: say("Visitors")
+        case .secondFactors: say("Second factors")
         case .topics: say("Topics")
         case .announcements: say("Announcements")
         case .appearance: say("Appearance")

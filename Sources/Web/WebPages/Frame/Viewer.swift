@@ -74,7 +74,8 @@ extension WebPages {
             isUpgrading: !microblog.database.knowsRichPosts,
             isFederated: isFederated,
             approvesFollowers: preferences.approvesFollowers, say: say,
-            notice: try await notice(context, for: user),
+            notice: try await notice(context, for: user)
+                ?? (user.lacksSecondFactor ? FlashMessage(say(BlogError.staffNeedFactor)) : nil),
             renewedCookie: await sessions.renewedCookie(of: user, context))
     }
 
@@ -103,6 +104,7 @@ extension WebPages {
                 ? context.path + query : form.flatMap { Self.wayBack($0) } ?? Self.page(ofForm: context.path)
             throw ResponseInstead(.redirect("/login?back=\(PercentCoding.encode(back))"))
         }
+        if role > .user, user.lacksSecondFactor { throw ResponseInstead(.redirect(SettingsPage.security.rawValue)) }
         try Self.check(user, has: role)
         return (viewer, user)
     }

@@ -1,0 +1,124 @@
+import Foundation
+import Localization
+import Sodium
+import TupleJSON
+import TupleSpace
+
+#if TLS
+import Crypto
+import CryptoExtras
+#endif
+
+/// The public half of a WebAuthn credential.
+package struct Passkey: Equatable, Sendable {
+    /// The COSE numbers of ES256 and RS256.
+    package static let algorithms: [Int64] = [-7, -257]
+
+    /// The credential's id, in URL-safe Base64.
+    package var id: String
+    package var label: String
+    /// The host name for which the passkey was made. It works at no other.
+    package var host: String
+    /// Milliseconds since 1970.
+    package var added: UInt64
+    /// A SubjectPublicKeyInfo in DER.
+    var publicKey: [UInt8]
+    /// The last signature counter. Passkeys that sync between devices always report 0.
+    var counter: UInt64
+
+    var value: Value {
+        .list([.string(id), .string(label), .string(host), .id(added), .bytes(publicKey), .id(counter)])
+    }
+
+    /// The function that checks a signature; nil if the key's algorithm is not supported.
+    var verifier: ((_ signature: [UInt8], _ message: [UInt8]) -> Bool)? {
+        #if TLS
+        if let key = try? P256.Signing.PublicKey(derRepresentation: publicKey) {
+            return { signature, message in
+                guard let parsed = try? P256.Signing.ECDSASignature(derRepresentation: signature) else { return false }
+                return key.isValidSignature(parsed, for: message)
+            }
+        }
+        if let key = try? _RSA.Signing.PublicKey(derRepresentation: publicKey) {
+            return { key.isValidSignature(.init(rawRepresentation: $0), for: $1, padding: .insecurePKCS1v1_5) }
+        }
+        #endif
+        return nil
+    }
+}
+
+extension Passkey {
+    init?(_ value: Value) {
+        guard case .list(let parts) = value, parts.count >= 6, let id = parts[0].text, let label = parts[1].text,
+            let host = parts[2].text, let added = parts[3].id, let key = parts[4].bytes, let counter = parts[5].id
+        else { return nil }
+        self.init(id: id, label: label, host: host, added: added, publicKey: key, counter: counter)
+    }
+}
+
+/// The site as a browser sees it.
+package struct RelyingParty: Sendable {
+    /// The host name, without a port.
+    package var host: String
+    /// The origins whose pages may ask for passkeys.
+    var origins: [String]
+
+    package init(host: String, origins: [String]) { (self.host, self.origins) = (host, origins) }
+}
+
+/// A browser's response to a challenge, as `passkeys.js` sends it. The checks follow WebAuthn Level 2, sections 7.1 and 7.2.
+///
+/// The site accepts any maker's authenticator, so it asks for no attestation. The browser extracts the public key (section 5.2.1.1).
+package struct PasskeyResponse: Sendable {
+    package enum Ceremony: String, Sendable {
+        case registration = "webauthn.create"
+        case authentication = "webauthn.get"
+    }
+
+    private static let (userPresent, userVerified): (UInt8, UInt8) = (1, 4)
+    /// The authenticator data begins with the hash of the host, a byte of flags, and the counter.
+    private static let (flags, counter) = (32, 33..<37)
+
+    let id: String
+    let challenge: String
+    /// The account that the authenticator names; nil for a security key that stores none.
+    let account: TupleID?
+    private let host: String
+    private let clientData, authenticatorData, signature, publicKey: [UInt8]
+
+    /// - Throws: `notAllowed` if the response is malformed, or was made for another site or ceremony.
+    package init(_ text: String, to ceremony: Ceremony, at party: RelyingParty) throws(BlogError) {
+        guard text.utf8.count <= BlogLimits.passkeyResponseBytes, let json = try? JSONParser.parse(Array(text.utf8))
+        else { throw .wrongPasskey }
+        func bytes(_ name: String) -> [UInt8] {
+            if case .string(let encoded)? = json[name] { Secret.bytes(of: encoded) ?? [] } else { [] }
+        }
+        let (clientData, data) = (bytes("clientData"), bytes("authenticatorData"))
+        guard let client = try? JSONParser.parse(clientData), case .string(ceremony.rawValue)? = client["type"],
+            case .string(let origin)? = client["origin"], party.origins.contains(origin),
+            client["crossOrigin"]?.text != "true", case .string(let challenge)? = client["challenge"],
+            data.count >= Self.counter.upperBound, data.starts(with: Sodium.SHA256.hash(party.host)),
+            data[Self.flags] & Self.userPresent != 0, (1...1_023).contains(bytes("id").count)
+        else { throw .wrongPasskey }
+        (id, self.challenge, host) = (Secret.text(of: bytes("id")), challenge, party.host)
+        account = UInt64(String(decoding: bytes("user"), as: UTF8.self)).map { TupleID($0) }
+        (self.clientData, authenticatorData) = (clientData, data)
+        (signature, publicKey) = (bytes("signature"), bytes("publicKey"))
+    }
+
+    /// Whether the authenticator asked for a PIN, a fingerprint or a face.
+    var isUserVerified: Bool { authenticatorData[Self.flags] & Self.userVerified != 0 }
+    var counter: UInt64 { authenticatorData[Self.counter].reduce(0) { $0 << 8 | UInt64($1) } }
+
+    func newPasskey(label: String, at now: UInt64) throws(BlogError) -> Passkey {
+        let passkey = Passkey(id: id, label: label, host: host, added: now, publicKey: publicKey, counter: counter)
+        guard publicKey.count <= BlogLimits.passkeyBytes, passkey.verifier != nil else { throw .wrongPasskey }
+        return passkey
+    }
+
+    /// A counter that does not grow is the sign of a cloned authenticator.
+    func isSigned(by passkey: Passkey) -> Bool {
+        passkey.id == id && passkey.host == host && (counter > passkey.counter || passkey.counter == 0)
+            && passkey.verifier?(signature, authenticatorData + Sodium.SHA256.hash(clientData)) == true
+    }
+}

@@ -1,0 +1,68 @@
+import TupleSpace
+
+/// A backup may contain passkeys that were removed since, and recovery codes that were used. Nobody signs in until the restore has replaced them.
+extension SecondFactorService {
+    private static let markerKind = "restored factors"
+    /// `("restored factors", time of the restore, whether it is done)` in the credentials. It also stops servers that join meanwhile.
+    static let restoreMarker = Template.strings(markerKind, nil, nil)
+
+    enum RestoreProgress {
+        case notBegun, running, done
+
+        func allowsUse(ofFactors exist: Bool) -> Bool { self == .done || self == .notBegun && !exist }
+    }
+
+    func restoreProgress(_ consistency: Consistency) async throws -> RestoreProgress {
+        let marker = try await credential(Self.restoreMarker, consistency)
+        if marker?[2] == .bool(false) { return .running }
+        guard let restoredAt, marker?[1].id != restoredAt else { return .done }
+        // Earlier releases finished their restores without a marker.
+        let origin = try await server.read(
+            SiteOrigin.template, from: BlogSpaces.settings, timeout: .none, consistency: consistency)
+        return origin.tuple.flatMap { SiteOrigin($0.tuple.fields) }?.restored == restoredAt ? .done : .notBegun
+    }
+
+    /// The factors of all accounts, by account key.
+    func all(_ consistency: Consistency) async throws -> [String: SecondFactors] {
+        let stored = try await server.readAllPages(
+            SecondFactors.template(), from: BlogSpaces.credentials, consistency: consistency)
+        return Dictionary(stored.compactMap { SecondFactors($0.tuple.fields) }.map { ($0.key, $0) }) { first, _ in first
+        }
+    }
+
+    /// Stops sign-ins until `finishRestore`, unless the site has no second factors.
+    func beginRestore(_ restored: RestoredData) async throws {
+        guard try await restoreProgress(.linearizable) == .notBegun else { return }
+        let later = restored.later.isEmpty ? nil : LatestState(restored.later, try await database.clusterSecret())
+        try await mark(restored, isDone: try await all(.linearizable).isEmpty && later?.factors.isEmpty != false)
+    }
+
+    /// - Parameter later: the factors from after the backup; empty if they are unknown.
+    func finishRestore(_ restored: RestoredData, later: [String: SecondFactors]) async throws {
+        guard try await restoreProgress(.linearizable) == .running else { return }
+        let saved = try await all(.linearizable)
+        for (key, old) in saved.merging(later, uniquingKeysWith: { saved, _ in saved }) {
+            // The account may be newer than the backup. Whoever takes its name must not inherit its factors.
+            guard let account = try await database.currentAccount(AccountName(key)) else { continue }
+            var (next, steps) = (old, [Transaction.Step]())
+            if let newer = later[key], newer.version >= old.version {
+                next = newer
+            } else if !old.passkeys.isEmpty || !old.recoveryCodes.isEmpty {
+                (next.passkeys, next.recoveryCodes, next.wereDropped) = ([], [], true)
+                steps = [.auditEntry("drop second factors", "operator", account.name)]
+            }
+            next.usedStep = max(next.usedStep, min(restored.time, clock.now) / AuthenticatorKey.stepMilliseconds)
+            // The version stays, so that another attempt makes the same decision.
+            try await database.submit(BlogTransaction(steps + next.replacement))
+        }
+        try await mark(restored, isDone: true)
+    }
+
+    private func mark(_ restored: RestoredData, isDone: Bool) async throws {
+        try await database.submit(
+            BlogTransaction([
+                .takeIfAny(space: BlogSpaces.credentials, .init(Self.restoreMarker)),
+                .write([.string(Self.markerKind), .id(restored.time), .bool(isDone)], to: BlogSpaces.credentials),
+            ]))
+    }
+}

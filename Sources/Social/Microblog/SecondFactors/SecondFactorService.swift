@@ -1,0 +1,169 @@
+import Localization
+import Sodium
+import TupleSpace
+
+/// A second factor as somebody presents it.
+package enum FactorResponse: Sendable {
+    /// A code from the authenticator app, or a recovery code.
+    case code(String)
+    case passkey(PasskeyResponse)
+}
+
+/// Stores and checks second factors. `SessionService` opens sessions with them.
+package struct SecondFactorService: BlogService {
+    /// Builds without TLS lack the cryptography for passkeys and apps. They accept only recovery codes.
+    #if TLS
+    package static let isAvailable = true
+    #else
+    package static let isAvailable = false
+    #endif
+
+    let database: BlogDatabase
+    /// The time of the restore with which this server began, if any.
+    let restoredAt: UInt64?
+
+    /// Whether any account has a second factor.
+    package var areInUse: Bool { index.read { !$0.settings.factors.protected.isEmpty } }
+
+    package func factors(of name: AccountName) async throws -> SecondFactors {
+        // Ask first: a restore that finishes between the two reads must not let the backup's factors through.
+        let progress = try await restoreProgress(.linearizable)
+        let stored = try await credential(SecondFactors.template(key: name.key))
+        guard progress.allowsUse(ofFactors: stored != nil) else { throw BlogError.reading }
+        // An unreadable tuple fails the step `unchanged`, so it lets nobody in.
+        return stored.flatMap { SecondFactors($0) } ?? SecondFactors(key: name.key)
+    }
+
+    func credential(_ template: Template, _ consistency: Consistency = .linearizable) async throws -> [Value]? {
+        try await server.read(template, from: BlogSpaces.credentials, timeout: .none, consistency: consistency).tuple?
+            .tuple.fields
+    }
+
+    /// Checks a response, and returns the steps that use it up. The transaction that relies on it must include them.
+    /// - Throws: `notAllowed` if the response is wrong.
+    func use(_ response: FactorResponse, of factors: SecondFactors, by name: AccountName) async throws -> [Transaction
+        .Step]
+    {
+        var (next, steps) = (factors, [factors.unchanged])
+        switch response {
+        case .passkey(let response):
+            guard let place = factors.passkeys.firstIndex(where: response.isSigned) else {
+                throw BlogError.wrongPasskey
+            }
+            next.passkeys[place].counter = response.counter
+            steps += try await ticket(response.challenge, for: .challenge).steps
+        case .code(let typed):
+            if let step = try await appKey(of: factors)?.step(of: typed, at: clock.now), step > factors.usedStep {
+                next.usedStep = step
+            } else if let place = factors.recoveryCodes.firstIndex(of: RecoveryCode.digest(typed)) {
+                next.recoveryCodes.remove(at: place)
+                steps.append(.auditEntry("use recovery code", name, name))
+            } else {
+                throw BlogError.wrongCode
+            }
+        }
+        return steps + next.steps(at: clock.now)
+    }
+
+    // MARK: - Keys and tickets
+
+    enum Purpose {
+        case challenge
+        /// The second step of a sign-in. A new password ends the ticket.
+        case signIn(passwordHash: [UInt8])
+        /// The addition of a factor in this session.
+        case enrolment(SignedInUser)
+
+        fileprivate var text: String {
+            switch self {
+            case .challenge: "challenge"
+            case .signIn(let hash): "sign-in \(Secret.text(of: hash))"
+            case .enrolment(let user): "enrolment \(user.session.digest)"
+            }
+        }
+    }
+
+    /// A new challenge for a passkey, in URL-safe Base64.
+    package func challenge() async throws -> String { try await newTicket(for: .challenge) }
+
+    func newTicket(for purpose: Purpose) async throws -> String {
+        Ticket(key: try await key(for: purpose), at: clock.now).text
+    }
+
+    func ticket(_ text: String, for purpose: Purpose) async throws -> Ticket {
+        try Ticket(text, key: try await key(for: purpose), at: clock.now)
+    }
+
+    /// A restore forgets which tickets were used, so it changes their keys.
+    private func key(for purpose: Purpose) async throws -> [UInt8] {
+        let restored = try await credential(Self.restoreMarker, .local)?[1].id ?? 0
+        return try await derivedKey("ticket \(restored) \(purpose.text)")
+    }
+
+    func sealingKey(of accountKey: String) async throws -> [UInt8] { try await derivedKey("app \(accountKey)") }
+
+    private func derivedKey(_ label: String) async throws -> [UInt8] {
+        SHA256.authenticationCode(of: Array("second factors:\(label)".utf8), key: try await database.clusterSecret())
+    }
+
+    private func appKey(of factors: SecondFactors) async throws -> AuthenticatorKey? {
+        guard let sealed = factors.sealedKey else { return nil }
+        return SecretBox.open(sealed, key: try await sealingKey(of: factors.key)).map { AuthenticatorKey(bytes: $0) }
+    }
+
+    // MARK: - Staff
+
+    /// Whether the site requires a second factor of this account, which has none. Unlike `StaffFactorRule`, this asks the cluster.
+    func isMissing(for account: Account) async throws -> Bool {
+        guard account.role > .user, try await isRequiredOfStaff() else { return false }
+        return try await !hasSetting(StaffFactorRule.marker(of: account.name.key))
+    }
+
+    /// The active moderators and admins, by name.
+    package var staff: [(account: Account, hasFactor: Bool)] {
+        index.read { state in
+            state.accounts.values.filter { $0.role > .user && $0.standing == .active }.sorted { $0.name < $1.name }
+                .map { ($0, state.settings.factors.protected.contains($0.name.key)) }
+        }
+    }
+
+    package func isRequiredOfStaff() async throws -> Bool { try await hasSetting(StaffFactorRule.requirement) }
+
+    private func hasSetting(_ fields: [Value]) async throws -> Bool {
+        try await server.read(
+            Template(exactly: fields), from: BlogSpaces.settings, timeout: .none, consistency: .linearizable
+        ).tuple != nil
+    }
+
+    package func requireOfStaff(_ isRequired: Bool, by administrator: Administrator) async throws {
+        var transaction = try BlogTransaction(
+            by: administrator, atLeast: .admin,
+            [
+                .takeIfAny(space: BlogSpaces.settings, .init(exactly: StaffFactorRule.requirement)),
+                .auditEntry("second factor rule", administrator.name, "", isRequired ? "required" : "optional"),
+            ])
+        if isRequired {
+            try checkAvailable()
+            if case .user(let user) = administrator, try await !factors(of: user.name).hasDevice {
+                throw BlogError(.invalid, "Add a second factor to your own account first: in Settings, under Security.")
+            }
+            transaction.add(.write(StaffFactorRule.requirement, to: BlogSpaces.settings))
+        }
+        try await database.commit(transaction)
+    }
+
+    func checkAvailable() throws(BlogError) {
+        // An older server would accept the password alone.
+        try database.requireRichPosts()
+        guard Self.isAvailable else {
+            throw BlogError(
+                .invalid, "This program was built without TLS, so it has no second factors. Use the package.")
+        }
+    }
+
+    /// Deletes the tuples of a deleted account.
+    func deleteAll(of name: AccountName) async throws {
+        try await database.takeAll(SecondFactors.template(key: name.key), BlogSpaces.credentials)
+        try await database.takeAll(Template(exactly: StaffFactorRule.marker(of: name.key)), BlogSpaces.settings)
+    }
+}

@@ -1,0 +1,109 @@
+import Localization
+import TupleSpace
+
+/// An account's passkeys, authenticator app and recovery codes: `("second factors", account key, version, map)` in `BlogSpaces.credentials`.
+///
+/// Every use replaces the tuple, so only one server can accept a code. The tuple stays when the last factor is removed, because a restore
+/// compares versions.
+package struct SecondFactors: Equatable, Sendable {
+    private static let kind = "second factors"
+
+    let key: String
+    /// The time of the last change, which grows even if the clock does not; 0 if there is no tuple.
+    var version: UInt64 = 0
+    package internal(set) var passkeys: [Passkey] = []
+    /// The encrypted `AuthenticatorKey`.
+    var sealedKey: [UInt8]?
+    /// The time step of the app's last accepted code.
+    var usedStep: UInt64 = 0
+    /// The digests of the unused recovery codes.
+    var recoveryCodes: [String] = []
+    /// Whether a restore dropped the passkeys and recovery codes. The password alone must not be enough then.
+    package internal(set) var wereDropped = false
+
+    package var hasApp: Bool { sealedKey != nil }
+    package var hasDevice: Bool { hasApp || !passkeys.isEmpty }
+    package var recoveryCodeCount: Int { recoveryCodes.count }
+    /// Whether a sign-in needs more than the password.
+    package var areOn: Bool { hasDevice || wereDropped }
+
+    init(key: String) { self.key = key }
+
+    init?(_ fields: [Value]) {
+        guard fields.count == 4, fields[0].text == Self.kind, let key = fields[1].text, let version = fields[2].id,
+            let entries = fields[3].entries, case .list(let keys)? = entries["passkeys"],
+            case .list(let codes)? = entries["recovery"]
+        else { return nil }
+        (self.key, self.version) = (key, version)
+        (passkeys, recoveryCodes) = (keys.compactMap { Passkey($0) }, codes.compactMap(\.text))
+        (sealedKey, usedStep) = (entries["app"]?.bytes, entries["step"]?.id ?? 0)
+        wereDropped = entries["dropped"] != nil
+        guard passkeys.count == keys.count else { return nil }
+    }
+
+    var fields: [Value] {
+        let entries: KeyValuePairs<String, Value?> = [
+            "passkeys": .list(passkeys.map(\.value)), "recovery": .list(recoveryCodes.map { .string($0) }),
+            "app": sealedKey.map { .bytes($0) }, "step": .id(usedStep), "dropped": wereDropped ? .bool(true) : nil,
+        ]
+        return [.string(Self.kind), .string(key), .id(version), .map(entries)]
+    }
+
+    static func template(key: String? = nil) -> Template { .strings(kind, key, nil, nil) }
+
+    /// Fails if the factors have changed since they were read.
+    var unchanged: Transaction.Step {
+        guard version > 0 else { return .absent(space: BlogSpaces.credentials, .init(Self.template(key: key))) }
+        return .read(space: BlogSpaces.credentials, .init(Template(fields.prefix(3).map { .literal($0) } + [.any])))
+    }
+
+    /// The steps that store these factors as a new version.
+    func steps(at now: UInt64) -> [Transaction.Step] {
+        var next = self
+        next.version = max(now, version + 1)
+        return next.replacement
+    }
+
+    /// The steps that store these factors in place of any others.
+    var replacement: [Transaction.Step] {
+        let marker = StaffFactorRule.marker(of: key)
+        return [
+            .takeIfAny(space: BlogSpaces.credentials, .init(Self.template(key: key))),
+            .write(fields, to: BlogSpaces.credentials),
+            .takeIfAny(space: BlogSpaces.settings, .init(exactly: marker)),
+        ] + (areOn ? [.write(marker, to: BlogSpaces.settings)] : [])
+    }
+}
+
+/// Whether staff need a second factor, and who has one. The index reads both from the settings, because it does not follow the credentials.
+struct StaffFactorRule: Sendable {
+    static let requirement: [Value] = [.string("second factor required"), .string("staff")]
+    private static let markerKind = Value.string("has second factor")
+
+    private(set) var isRequired = false
+    /// The keys of the accounts that have a second factor.
+    private(set) var protected: Set<String> = []
+
+    static func marker(of key: String) -> [Value] { [markerKind, .string(key)] }
+
+    func isUnmet(by account: Account) -> Bool {
+        isRequired && account.role > .user && !protected.contains(account.name.key)
+    }
+
+    mutating func change(_ fields: [Value], isPresent: Bool) {
+        if fields == Self.requirement { isRequired = isPresent }
+        guard fields.count == 2, fields[0] == Self.markerKind, let key = fields[1].text else { return }
+        if isPresent { protected.insert(key) } else { protected.remove(key) }
+    }
+}
+
+extension BlogError {
+    package static let codeNeeded = BlogError(
+        .signedOut, "This account also needs a code from its authenticator app, or a recovery code.")
+    package static let staffNeedFactor = BlogError(
+        .invalid, "Moderators and admins need a second factor here. Add one in Settings, under Security.")
+    package static let expiredTicket = BlogError(.conflict, "This form has expired or was already sent. Start again.")
+    package static let wrongPasskey = BlogError(
+        .notAllowed, "This passkey was not accepted. Try again, or choose another way.")
+    static let wrongCode = BlogError(.notAllowed, "This code is wrong or was already used. Try the next one.")
+}

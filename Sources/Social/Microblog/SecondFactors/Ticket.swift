@@ -1,0 +1,36 @@
+import Sodium
+import TupleSpace
+
+/// A signed text that works once, at any server, for a few minutes: a challenge for a passkey, or the proof that a password was just entered.
+///
+/// Only used tickets are stored, so visitors cannot fill the cluster by asking for them.
+struct Ticket: Sendable {
+    private let nonce: String
+    /// The expiry, the nonce and their signature, in URL-safe Base64.
+    let text: String
+
+    /// - Parameter key: differs for each purpose.
+    init(key: [UInt8], at now: UInt64) {
+        nonce = Secret.text(of: RandomBytes.make(24))
+        let body = "\(now + BlogLimits.ticketMilliseconds).\(nonce)"
+        text = Secret.text(of: "\(body).\(ClientApplication.sign(body, key))".utf8)
+    }
+
+    init(_ text: String, key: [UInt8], at now: UInt64) throws(BlogError) {
+        let parts = String(decoding: Secret.bytes(of: text) ?? [], as: UTF8.self).split(separator: ".")
+        guard parts.count == 3, let expiry = UInt64(parts[0]), now < expiry,
+            Secret.isSame(parts[2].utf8, ClientApplication.sign("\(parts[0]).\(parts[1])", key).utf8)
+        else { throw .expiredTicket }
+        (nonce, self.text) = (String(parts[1]), text)
+    }
+
+    /// The steps that use the ticket up. Their record outlasts the ticket, in case the clock is set back.
+    var steps: [Transaction.Step] {
+        // Only a digest is stored, because an authenticator app's key follows from its ticket.
+        let used: [Value] = [.string("used ticket"), .string(Secret.digest(nonce).text)]
+        return [
+            .absent(space: BlogSpaces.credentials, .init(exactly: used)),
+            .write(used, to: BlogSpaces.credentials, lease: .milliseconds(12 * BlogLimits.ticketMilliseconds)),
+        ]
+    }
+}
