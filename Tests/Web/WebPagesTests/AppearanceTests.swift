@@ -67,6 +67,23 @@ struct AppearanceTests {
         }
     }
 
+    @Test("the guide leads an admin from page to page, and members do not see it")
+    func guide() async throws {
+        try await Club.use { club in
+            var visited = ["/admin"]
+            while visited.count < 20, let path = visited.last,
+                let next = try await club.alice.page(path).firstMatch(
+                    of: #/class="guide".*?class="button[^"]*" href="([^"]+)"/#)
+            { visited.append(String(next.1)) }
+            #expect(
+                visited == [
+                    "/admin", "/admin/site", "/admin/appearance", "/admin/access", "/admin/announcements",
+                    "/account/security", "/admin/mail", "/cluster",
+                ])
+            #expect(try await !club.bob.page("/account/security").contains("First steps"))
+        }
+    }
+
     @Test("texts are Markdown, and never HTML")
     func texts() async throws {
         try await Club.use { club in

@@ -2,7 +2,7 @@ import TupleSpace
 
 /// The first steps for the admin of a new site. Skipped steps are kept as `("first step", name)` in the settings.
 package enum FirstStep: String, CaseIterable, Sendable {
-    case name, rules, about, previews, look, announcement, people, servers, backup
+    case name, rules, about, previews, look, access, announcement, security, mail, people, servers, backup
 
     fileprivate static let kind = Value.string("first step")
 }

@@ -11,7 +11,7 @@ import TupleSpace
 extension WebPages {
     func addAppearance(to routes: inout Routes) {
         let path = AdminPage.appearance.rawValue
-        onPage(&routes, path, needs: .admin) { try await appearancePage($1, $2, .none) }
+        onPage(&routes, path, needs: .admin) { await appearancePage($1, $2, .none) }
         routes.on(.post, path) { context in
             let (sender, say) = (try await sessions.user(context), Self.language(context))
             let form = try await Parameters.read(
@@ -50,14 +50,13 @@ extension WebPages {
         if accent != former { try await microblog.site.setAccent(accent, by: .user(user)) }
     }
 
-    private func appearancePage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response
-    {
+    private func appearancePage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
         let (say, look) = (viewer.say, microblog.site.look)
         let theme = look.theme ?? Theme(accent: Theme.usualAccent)
         let view = AppearanceView(
             frame: await frame(say("Appearance"), at: AdminPage.appearance.rawValue, viewer),
             tabs: adminTabs(.appearance, viewer), token: viewer.formToken, problem: outcome.problem,
-            guide: try await guide(after: .look, user, say), accent: theme.accent.text,
+            accent: theme.accent.text,
             samples: [.init(say("Light"), theme.light), .init(say("Dark"), theme.dark)],
             pictures: SitePicture.Kind.allCases.map { kind in
                 let (label, hint) = kind.words(say)
@@ -96,7 +95,6 @@ struct AppearanceView: FramedView {
     var tabs: [PageTab]
     var token: String
     var problem: String?
-    var guide: GuideView?
     var accent: String
     var samples: [Sample]
     var pictures: [Picture]

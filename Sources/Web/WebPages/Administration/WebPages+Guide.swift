@@ -6,6 +6,21 @@ import Microblog
 
 /// The guide through the first steps. The overview lists the open steps, and the page of a step leads to the next one.
 extension WebPages {
+    /// The pages that lead to the next step, each with the last step that it covers.
+    private static let guidedPages: [String: FirstStep] = [
+        AdminPage.site.rawValue: .previews, AdminPage.appearance.rawValue: .look, AdminPage.access.rawValue: .access,
+        AdminPage.announcements.rawValue: .announcement, SettingsPage.security.rawValue: .security,
+        AdminPage.mail.rawValue: .mail, AdminPage.invitations.rawValue: .people,
+    ]
+
+    /// The guide for the frame of a page. The page works without it.
+    func guide(at path: String, _ viewer: Viewer) async -> GuideView? {
+        guard let last = Self.guidedPages[path], let user = viewer.user, user.role == .admin else { return nil }
+        return await microblog.log.attempt(to: "read the first steps") {
+            try await guide(after: last, user, viewer.say)
+        } ?? nil
+    }
+
     /// - Parameter last: the last step of the page that shows the guide.
     /// - Returns: nil if no later step is open.
     func guide(after last: FirstStep? = nil, _ user: SignedInUser, _ say: Language) async throws -> GuideView? {
@@ -30,6 +45,11 @@ extension WebPages {
         case .previews: !microblog.previews.isOn && !microblog.previews.isDecided
         case .look: look.theme == nil && look.pictures.isEmpty
         case .announcement: microblog.announcements.counts(for: user.name).all == 0
+        case .access: microblog.access.current == .open
+        case .security:
+            SecondFactorService.isAvailable
+                && !microblog.sessions.secondFactors.staff.contains { $0.account.name == user.name && $0.hasFactor }
+        case .mail: !microblog.mail.isOn
         case .people: microblog.site.counts(now: microblog.clock.now).accounts < 2
         case .servers: status.members.count < 3 || status.members.contains { !$0.isReachable }
         case .backup: try await microblog.backups.last() == nil
@@ -64,6 +84,15 @@ struct GuideView: Sendable {
             case .announcement:
                 (title, url) = (say("Welcome your members"), AdminPage.announcements.rawValue)
                 text = say("Members see an announcement above their timeline and in apps, until they dismiss it.")
+            case .access:
+                (title, url) = (say("Decide what visitors see"), AdminPage.access.rawValue)
+                text = say("Posts can be for everybody, or for members only.")
+            case .security:
+                (title, url) = (say("Protect your account"), SettingsPage.security.rawValue)
+                text = say("With a second factor, a stolen password is not enough to take over the site.")
+            case .mail:
+                (title, url) = (say("Connect a mail server"), AdminPage.mail.rawValue)
+                text = say("Then people can reset their own passwords. The site also works without one.")
             case .people:
                 (title, url) = (say("Invite people"), "/admin/invitations")
                 text = say("One link is enough for everybody you know.")

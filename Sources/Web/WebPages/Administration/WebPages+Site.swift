@@ -8,7 +8,7 @@ import Microblog
 /// The page where admins describe the site.
 extension WebPages {
     func addSite(to routes: inout Routes) {
-        onPage(&routes, "/admin/site", needs: .admin) { try await sitePage($1, $2, .none) }
+        onPage(&routes, "/admin/site", needs: .admin) { await sitePage($1, $2, .none) }
         routes.on(.post, "/admin/site") { context in
             // A character of the long texts can take nine bytes or more in a form.
             let form = try await Parameters.read(context, upTo: 4 * GatewayLimits.formBytes)
@@ -42,13 +42,12 @@ extension WebPages {
         )
     }
 
-    private func sitePage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
+    private func sitePage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
         let (site, say, isOn) = (microblog.site.current, viewer.say, microblog.previews.isOn)
         let view = SiteView(
             frame: await frame(say("About this place"), at: "/admin/site", viewer),
             tabs: adminTabs(.site, viewer),
-            token: viewer.formToken, problem: outcome.problem, guide: try await guide(after: .previews, user, say),
-            site: site, privacy: microblog.site.privacy?.text ?? "",
+            token: viewer.formToken, problem: outcome.problem, site: site, privacy: microblog.site.privacy?.text ?? "",
             rules: site.rules.joined(separator: "\n"),
             contactAdvice: site.isContactForVisitors ? nil : Self.contactAdvice(say),
             previews: [
@@ -64,7 +63,6 @@ struct SiteView: FramedView {
     var tabs: [PageTab]
     var token: String
     var problem: String?
-    var guide: GuideView?
     var site: Site
     var privacy: String
     /// The rules, one on each line.

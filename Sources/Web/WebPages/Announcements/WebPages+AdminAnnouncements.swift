@@ -19,7 +19,7 @@ extension WebPages {
                 }
             }
         }
-        onPage(&routes, path, needs: .admin) { try await adminAnnouncementsPage($1, $2, .none) }
+        onPage(&routes, path, needs: .admin) { await adminAnnouncementsPage($1, $2, .none) }
         on(path) { form, user, say in
             let days = form["days"].flatMap { $0.isEmpty ? nil : Int($0) ?? 0 }
             try await microblog.announcements.publish(form["message"] ?? "", days: days, by: .user(user))
@@ -38,14 +38,13 @@ extension WebPages {
         }
     }
 
-    private func adminAnnouncementsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws
+    private func adminAnnouncementsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async
         -> Response
     {
         let say = viewer.say
         let all = AdminAnnouncementsView(
             frame: await frame(say("Announcements"), at: AdminPage.announcements.rawValue, viewer),
             tabs: adminTabs(.announcements, viewer), token: viewer.formToken, problem: outcome.problem,
-            guide: try await guide(after: .announcement, user, say),
             durations: [1, 3, 7, 14, 30, 90].map { (days: Int) in
                 Choice(value: String(days), label: say("\(days) days"))
             },
@@ -59,7 +58,6 @@ struct AdminAnnouncementsView: FramedView {
     var tabs: [PageTab]
     var token: String
     var problem: String?
-    var guide: GuideView?
     var durations: [Choice]
     var items: [AnnouncementView]
 }

@@ -59,6 +59,8 @@ struct Frame: Sendable {
     var cover: String?
     /// Nil for visitors, and if the site has no announcements.
     var announcements: Announcements?
+    /// The way to the next of the first steps, for admins.
+    var guide: GuideView?
     /// The preview for search engines and shared links. If it is nil, they get the site's description.
     var preview: LinkPreview?
     /// Whether search engines are asked to leave the page out.
@@ -115,6 +117,7 @@ extension WebPages {
             banner: banner ?? Self.warning(status, say), notice: viewer.notice,
             renewedCookie: viewer.renewedCookie, sent: viewer.sent)
         frame.show(microblog.site.look)
+        if frame.hasSettingsStyle { frame.guide = await guide(at: path, viewer) }
         frame.announcements = announcements(for: viewer, onTimeline: place == .home || place == .everyone)
         if place == .home, frame.banner == nil, let user = viewer.user, microblog.autoDeletion.isPaused(for: user.name)
         {
