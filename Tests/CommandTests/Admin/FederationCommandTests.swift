@@ -90,6 +90,7 @@ import Testing
         #expect(
             exported.hasPrefix("#domain,#severity,") && exported.contains("\nb.example,silence,true,false,,false\n"))
         #expect(try await run("settings").output.hasPrefix("only-allowed: on\n"))
+        #expect(try await run("blocklist", "--json").output == "{\"blocklists\":[]}\n")
         #expect(try await run("refused", "--json").output == "{\"refused\":[]}\n")
     }
     #endif

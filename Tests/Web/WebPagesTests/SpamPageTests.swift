@@ -49,6 +49,11 @@ struct SpamPageTests {
         try await FederatedSite.use(peer) { site in
             _ = try await site.ada.send("/admin/spam/rules", [("hold", "all"), ("token", try await site.ada.token())])
             for name in ["bea", "carl", "dan"] { try await peer.follow("ada", by: name, site.client) }
+            #expect(try await site.ada.get("/moderation").body.contains(#"Spam <strong class="badge">3"#))
+            let asked = try await site.ada.send(
+                "/admin/spam/suspend", [("name", "bea@b.example"), ("token", try await site.ada.token())]
+            ).body
+            #expect(asked.contains("lose follows: 1") && asked.contains(#"name="name" value="bea@b.example""#))
             let app = try await site.ada.application(scopes: "admin:read admin:write")
             let list = try await app.ask("GET", "/api/v2/admin/accounts?by_domain=b.example&status=pending").body
             let ids = try JSONParser.parse(Array(list.utf8)).elements.compactMap { $0["id"]?.string }

@@ -75,6 +75,18 @@ package struct SpamService: BlogService {
         }
     }
 
+    /// The number of local users who follow one of these remote accounts, or are followed by one.
+    package func membersLinked(to names: [AccountName]) -> Int {
+        index.read { state in
+            var members: Set<AccountName> = []
+            for name in names where name.isRemote {
+                members.formUnion(state.federation.followed[name] ?? [])
+                members.formUnion((state.followers[name] ?? [:]).keys)
+            }
+            return members.count
+        }
+    }
+
     package func delete(_ ids: [TupleID], by user: SignedInUser) async throws -> Outcome {
         try await forEach(of: ids, by: .user(user)) { try await posts.delete($0, as: user) }
     }

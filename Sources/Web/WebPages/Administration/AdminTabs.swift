@@ -51,11 +51,12 @@ enum AdminPage: String, CaseIterable {
     private var isForModerators: Bool { [.reports, .spam, .people, .invitations].contains(self) }
 
     /// The tabs of the pages that the viewer may open.
-    static func tabs(_ current: AdminPage, _ viewer: Viewer, reports: Int = 0) -> [PageTab] {
+    static func tabs(_ current: AdminPage, _ viewer: Viewer, reports: Int = 0, held: Int = 0) -> [PageTab] {
         allCases.filter { $0.isForModerators || viewer.user?.role == .admin }.map { page in
-            PageTab(
+            let count = [.reports: reports, .spam: held][page] ?? 0
+            return PageTab(
                 url: page.rawValue, label: page.label(viewer.say), isCurrent: page == current,
-                count: page == .reports && reports > 0 ? viewer.say.number(reports) : nil)
+                count: count > 0 ? viewer.say.number(count) : nil)
         }
     }
 }

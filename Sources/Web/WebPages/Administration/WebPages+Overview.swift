@@ -30,7 +30,9 @@ extension WebPages {
     }
 
     func adminTabs(_ page: AdminPage, _ viewer: Viewer) -> [PageTab] {
-        AdminPage.tabs(page, viewer, reports: viewer.user.map(microblog.moderation.openReports) ?? 0)
+        AdminPage.tabs(
+            page, viewer, reports: viewer.user.map(microblog.moderation.openReports) ?? 0,
+            held: microblog.spam.heldCount)
     }
 
     func overviewPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {

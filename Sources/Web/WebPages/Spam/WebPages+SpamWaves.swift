@@ -18,9 +18,16 @@ extension WebPages {
         }
         for action in SpamService.Action.allCases {
             onWave(&routes, action.rawValue) { form, viewer, user in
-                let say = viewer.say
+                let (say, names) = (viewer.say, form.all("name").map { AccountName($0) })
+                // Lifting a suspension does not bring a remote follower back.
+                if action == .suspend, form["confirmed"] == nil,
+                    case let members = microblog.spam.membersLinked(to: names), members > 0
+                {
+                    throw await confirmation(
+                        say("Suspend"), of: "suspend", form, viewer, [say("Members who lose follows: \(members)")])
+                }
                 let outcome = try await microblog.spam.perform(
-                    action, on: form.all("name").map { AccountName($0) }, reason: form["reason"] ?? "", by: .user(user))
+                    action, on: names, reason: form["reason"] ?? "", by: .user(user))
                 let text =
                     switch action {
                     case .suspend: say("Accounts suspended: \(outcome.done). Their posts are hidden.")
@@ -87,7 +94,9 @@ extension WebPages {
         _ heading: String, of action: String, _ sent: Parameters, _ viewer: Viewer, _ paragraphs: [String]
     ) async -> ResponseInstead {
         let (say, search) = (viewer.say, SpamSearch(sent))
-        let chosen = sent.values.filter { ["post", "host"].contains($0.name) }.map { ($0.name, $0.value) }
+        let chosen = sent.values.filter { ["post", "host", "name", "reason"].contains($0.name) }.map {
+            ($0.name, $0.value)
+        }
         var page = await form(
             heading, viewer, action: "\(SpamPage.find.rawValue)/\(action)", button: heading,
             hidden: search.fields + chosen + [("confirmed", "yes")])

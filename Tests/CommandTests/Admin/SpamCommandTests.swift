@@ -1,0 +1,24 @@
+import Testing
+
+@Suite("starling admin spam")
+struct SpamCommandTests {
+    @Test("Operators change the rules, find a sender and suspend it")
+    func spam() async throws {
+        try await withCluster(servers: 1, ["--password-rounds", "10"]) { cluster in
+            func run(_ arguments: String..., input: String = "") async throws -> Program.Result {
+                try await cluster.run(["admin"] + arguments, input: input)
+            }
+            _ = try await cluster.run(["tuple", "write", "blog", #"["bob","news","Free coins"]"#])
+            _ = try await run("user", "create", "ada", "--role", "admin", input: AppUser.password)
+            _ = try await run("user", "create", "bob", input: AppUser.password)
+            let rules = try await run(
+                "spam", "rules", "--words-from", "-", "--link", "https://Spam.example/", input: "\u{FEFF}pills\r\n")
+            #expect(rules.output == "word: pills\nlink: spam.example\nmentions: no limit\nhold: off\n", "\(rules)")
+            #expect(try await run("spam", "rules", "--remove", "other").code != 0)
+            let asked = try await run("spam", "find", "coins", "--then", "suspend")
+            #expect(asked.output.hasPrefix("bob\n") && asked.errors.contains("give --yes"), "\(asked)")
+            #expect(try await run("spam", "find", "coins", "--then", "suspend", "--yes").code == 0)
+            #expect(try await run("spam", "find", "--state", "suspended").output.hasPrefix("bob\n"))
+        }
+    }
+}
