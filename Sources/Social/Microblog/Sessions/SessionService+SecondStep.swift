@@ -78,7 +78,7 @@ extension SessionService {
         let factors = try await secondFactors.factors(of: account.name)
         let steps = try await secondFactors.use(.passkey(response), of: factors, by: account.name)
         guard account.standing == .active else {
-            throw BlogError(.notAllowed, "This account is suspended. Ask an admin.")
+            throw try await database.refusal(ofSuspended: account.name)
         }
         return try await open(account, .browser, application: application, asking: steps)
     }
