@@ -16,6 +16,7 @@ package enum BlogSpaces {
     package static let accounts = "accounts"
     /// `(key, "scrypt", log2 N, r, p, salt, hash)`, links for choosing a new password (`SessionService.passwordLink`), and
     /// tickets for a person's data (`SessionService.dataTicket`).
+    /// `SecondFactors` and used `Ticket`s are here, too.
     package static let credentials = "credentials"
     /// `(digest, name, kind, application, scopes, origin)`: see `SessionRecord`.
     package static let sessions = "sessions"
