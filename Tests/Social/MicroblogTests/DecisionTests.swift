@@ -9,7 +9,7 @@ struct DecisionTests {
 
     @Test("a timed suspension ends by itself with posts and follows intact, unless a later one has replaced it")
     func timedSuspension() async throws {
-        try await TestMicroblog.use { test in
+        try await TestMicroblog.use(level: FeatureLevels.highest) { test in
             let blog = test.microblog
             _ = try await blog.posts.post(.init(message: "hello"), as: try await test.signIn("bob"))
             try await blog.relationships.relate("bob", .follow, true, as: try await test.signIn("carol"))
@@ -38,9 +38,21 @@ struct DecisionTests {
         }
     }
 
+    @Test("a running server ends a suspension that is due")
+    func backgroundWork() async throws {
+        try await TestMicroblog.use { test in
+            let blog = test.microblog
+            _ = try await blog.accounts.change("bob", byOperator: "a test", standing: .suspended)
+            var decision = Decision(.suspension, about: "bob", by: "alice")
+            decision.until = blog.clock.now
+            try await blog.database.commit(BlogTransaction([decision.written]))
+            try await eventually("bob is back") { blog.accounts.account(named: "bob")?.standing == .active }
+        }
+    }
+
     @Test("a limited user reaches only followers, and new follows wait, also at a server that starts later")
     func limit() async throws {
-        try await TestMicroblog.use { test in
+        try await TestMicroblog.use(level: FeatureLevels.highest) { test in
             let (blog, mallory, bob) = (test.microblog, try await test.signIn("mallory"), try await test.signIn("bob"))
             try await blog.relationships.relate("mallory", .follow, true, as: try await test.signIn("carol"))
             try await blog.relationships.relate("carol", .follow, true, as: mallory)
@@ -91,7 +103,7 @@ struct DecisionTests {
 
     @Test("nobody decides their own case, appeals for somebody else, or reads the tuples")
     func rights() async throws {
-        try await TestMicroblog.use { test in
+        try await TestMicroblog.use(level: FeatureLevels.highest) { test in
             let decisions = test.microblog.decisions
             _ = try await test.microblog.accounts.change("bob", byOperator: "a test", role: .moderator)
             let (bob, carol) = (try await test.signIn("bob"), try await test.signIn("carol"))
@@ -123,7 +135,7 @@ struct DecisionTests {
 
     @Test("a suspension by an earlier release can be appealed")
     func earlierSuspension() async throws {
-        try await TestMicroblog.use { test in
+        try await TestMicroblog.use(level: FeatureLevels.highest) { test in
             let decisions = test.microblog.decisions
             _ = try await test.microblog.accounts.change(
                 "bob", byOperator: "a test", standing: .suspended, reason: "spam")
@@ -153,7 +165,7 @@ struct DecisionTests {
 
     @Test("a restore repeats later decisions once, with their ends")
     func restore() async throws {
-        try await TestMicroblog.use { test in
+        try await TestMicroblog.use(level: FeatureLevels.highest) { test in
             let blog = test.microblog
             try await blog.decisions.decide(Measure(.suspension, days: 1), about: "bob", by: staff)
             try await blog.decisions.decide(Measure(.limit), about: "carol", by: staff)
@@ -168,7 +180,7 @@ struct DecisionTests {
 
     @Test("a resolved report can be reopened after weeks")
     func resolvedReports() async throws {
-        try await TestMicroblog.use { test in
+        try await TestMicroblog.use(level: FeatureLevels.highest) { test in
             let (moderation, alice) = (test.microblog.moderation, try await test.signIn("alice"))
             let id = try await moderation.report("bob", [], category: "spam", comment: "look", as: alice)
             try await moderation.resolve(report: id, by: alice)
@@ -180,7 +192,7 @@ struct DecisionTests {
 
     @Test("the queue of sign-ups has a limit, reserves names, and expires")
     func applicants() async throws {
-        try await TestMicroblog.use { test in
+        try await TestMicroblog.use(level: FeatureLevels.highest) { test in
             let accounts = test.microblog.accounts
             func apply(_ name: String) async throws {
                 try await accounts.apply(

@@ -114,6 +114,18 @@ struct DecisionPageTests {
         }
     }
 
+    @Test("a suspended person gets a mail, and the staff gets one about the appeal")
+    func mail() async throws {
+        try await MailingSite.use { site in
+            for user in [site.ada, site.bob] { try await site.addAddress(of: user) }
+            try await send(site.ada, "/admin/users/bob/suspend", ["days": "3", "reason": "Insults"])
+            #expect(try await site.mails().contains { $0.contains("Insults") && $0.contains("It ends on") })
+            _ = try await site.visitor.send(
+                "/login/appeal", [("name", "bob"), ("password", TestBrowser.password), ("comment", "Sorry")])
+            #expect(try await site.mails().contains { $0.contains("ada@") && $0.contains("/moderation/appeals") })
+        }
+    }
+
     @Test("apps limit accounts, notes stay with the staff, and authors learn of deleted posts")
     func limitsAndNotes() async throws {
         try await withClub { alice, bob in

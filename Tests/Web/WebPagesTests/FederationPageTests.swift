@@ -195,7 +195,7 @@ struct FederationPageTests {
             #expect(choice.contains("Also tell the moderators of b.example?"))
             let suspended = try await alice.send(
                 "/moderation/users/bea%40b.example/suspend", [("reason", "ads"), token])
-            #expect(suspended.body.contains("Blocked."), "\(suspended)")
+            #expect(suspended.body.contains("bea@b.example is suspended."), "\(suspended)")
             #expect(try await alice.get("/admin/federation").body.contains("bea@b.example"))
             #expect(try await !alice.get("/posts/\(id)").body.contains("hi there"))
         }
