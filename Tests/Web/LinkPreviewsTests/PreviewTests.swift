@@ -124,6 +124,17 @@ struct PreviewTests {
         }
     }
 
+    @Test("A link in a members-only post is popular among members only")
+    func membersOnly() async throws {
+        let news = try await Receiver.start { _, _ in Self.reply("<title>A page</title>") }
+        try await withNews(news) { alice, app in
+            let post = try await post("See http://news.example/", #","local_only":true"#, by: app)
+            try await eventually("the preview is there") { try await card(of: post, app).contains("A page") }
+            #expect(try await app.ask("GET", "/api/v1/trends/links").body.contains("A page"))
+            #expect(try await alice.client.get("/api/v1/trends/links").body == "[]\n")
+        }
+    }
+
     @Test("A page to which only hidden posts link looks like one that nobody knows")
     func hidden() async throws {
         let news = try await Receiver.start { _, _ in Self.reply("<title>A page</title>") }

@@ -27,6 +27,8 @@ enum MastodonFile {
         }
         var post = AccountExport.Post(time: time, message: note.message)
         post.visibility = visibility
+        // Hometown addresses its local-only posts to the public, and marks them only by this flag.
+        post.details.isMembersOnly = activity["object"]?["localOnly"]?.isTrue == true
         post.id = note.id
         post.answers = note.inReplyTo.map { .init(id: $0, user: "") }
         (post.details.isSensitive, post.details.language) = (note.isSensitive, note.language)

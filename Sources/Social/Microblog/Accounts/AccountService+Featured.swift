@@ -110,13 +110,18 @@ extension AccountService {
         index.read { state in
             var (counts, rest) = ([Int32: Int](), 500)
             state.person(name)?.posts.forEach(newestFirst: true) { id in
-                if let topic = state.posts[id]?.topic, topic != PostTable.noTopic { counts[topic, default: 0] += 1 }
+                // Visitors see featured topics, so those of members-only posts are suggested only on a closed site.
+                if let place = state.posts[id], place.topic != PostTable.noTopic || state.members.access == .closed,
+                    let topic = state.topicNumbers(of: id, at: place).first
+                {
+                    counts[topic, default: 0] += 1
+                }
                 rest -= 1
                 return rest > 0
             }
             let featured = state.personal[name]?.featuredTopics ?? [:]
             return counts.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
-                .compactMap { state.topics[state.topics.name(of: $0.key)] }
+                .map { state.topic(numbered: $0.key) }
                 .filter { featured[$0.key] == nil }.prefix(limit)
                 .map { state.summary(of: $0, for: name, now: now) }
         }

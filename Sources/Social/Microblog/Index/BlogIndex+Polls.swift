@@ -24,7 +24,7 @@ package struct PollResults: Equatable, Sendable {
 extension BlogIndex.State {
     /// Returns a test whether a vote counts. Any program may write votes in its user's name, so the rules are checked here again.
     private func isCounted(in poll: Poll, of post: UInt64) -> (Vote) -> Bool {
-        let (isGiven, isForAll) = (isGiven(in: poll, of: post), isForAll(post))
+        let (isGiven, isForAll) = (isGiven(in: poll, of: post), isForAllMembers(post))
         return { isGiven($0) && (isForAll || canRead(post, $0.by)) }
     }
 
@@ -47,7 +47,7 @@ extension BlogIndex.State {
             }
             return results
         }
-        var results = isForAll(post) ? polls.known.results(of: poll, in: post, by: author, count) : count()
+        var results = isForAllMembers(post) ? polls.known.results(of: poll, in: post, by: author, count) : count()
         if let reader, let own = polls.votes[post]?[reader], isCounted(own) { results.ownChoices = own.choices }
         results.isOpenToReader = reader != nil && reader != author && results.ownChoices.isEmpty
         return results

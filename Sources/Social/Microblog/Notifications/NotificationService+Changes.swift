@@ -27,10 +27,10 @@ extension NotificationService {
     package func hasOwnView(of id: TupleID, _ reader: AccountName) -> Bool {
         index.read { state in
             let post = state.boosts[id.rawValue]?.post ?? id.rawValue
-            if let parent = state.claims(of: post)?.parent?.post,
-                state.isKnown(parent: parent, to: reader) != state.isKnown(parent: parent, to: nil)
-            {
-                return true
+            if let parent = state.claims(of: post)?.parent?.post {
+                // No visitor gets a members-only reply, so the members who can see its parent share a view.
+                let isUsuallyKnown = state.limited.isMembersOnly(post) || state.isKnown(parent: parent, to: nil)
+                if state.isKnown(parent: parent, to: reader) != isUsuallyKnown { return true }
             }
             // Each reader may see another part of the quoted post.
             if state.claims(of: post)?.quoted != nil { return true }

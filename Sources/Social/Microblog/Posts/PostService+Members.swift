@@ -21,13 +21,13 @@ extension PostService {
         guard draft.details.isMembersOnly else { return }
         try database.requireRichPosts()
         // Imported posts are never sent to anybody.
-        guard draft.written == nil, index.read({ $0.federation.isOn }) else { return }
+        guard draft.written == nil else { return }
         try refuseRemote(among: [parent?.user].compactMap { $0 } + mentioned(in: draft.message))
     }
 
     /// Refuses to address remote people in a members-only post. Its author would believe that they got it.
     func refuseRemote(among names: [AccountName]) throws(BlogError) {
-        guard let name = names.first(where: \.isRemote) else { return }
+        guard let name = names.first(where: \.isRemote), index.read({ $0.federation.isOn }) else { return }
         let handle = index.read { $0.federation.account(named: name)?.handle } ?? name
         throw BlogError(
             .invalid,

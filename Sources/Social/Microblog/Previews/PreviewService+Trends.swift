@@ -45,22 +45,20 @@ extension PreviewService {
 extension BlogIndex.State {
     fileprivate func linkedPages(for reader: AccountName?) -> [TrendingPage] {
         let today = clock.now / Self.day
-        var (pages, rest) = ([String: TrendingPage](), StatusPage.lookedAt)
+        var pages: [String: TrendingPage] = [:]
         let isListed = isListed(for: reader)
-        everything.forEach(newestFirst: true) { id in
-            rest -= 1
+        for id in newestLocal(StatusPage.lookedAt, for: reader) {
             let day = min(clock.time(of: TupleID(id)) / Self.day, today)
-            guard day + 7 > today, rest > 0 else { return false }
+            guard day + 7 > today else { break }
             guard let card = previews.links[id].flatMap({ previews.cards[$0]?.card }), !card.title.isEmpty,
                 !isQuote(id), isListed(id), let author = author(ofPost: id), preferences(of: author).isDiscoverable
-            else { return true }
+            else { continue }
             var page =
                 pages[card.page]
                 ?? TrendingPage(card: card, days: (0..<7).map { .init(begin: (today - $0) * Self.day / 1_000) })
             page.days[Int(today - day)].posts += 1
             page.days[Int(today - day)].people.insert(author)
             pages[card.page] = page
-            return true
         }
         return Array(pages.values)
     }

@@ -231,8 +231,10 @@ package final class MastodonStreams: Sendable {
             if status == nil {
                 status = try? await microblog.timelines.status(id, for: audience.reader)
                 // If the post is a reply, only some readers can see the parent post, so this status is not for
-                // everybody.
-                if own == nil, status?.original.post.parent == nil { common = status } else { reader = audience.reader }
+                // everybody. Members who cannot see the parent of a members-only reply have their own view.
+                let post = status?.original.post
+                let isShared = post.map { $0.parent == nil || $0.details.isMembersOnly && !$0.isParentGone } ?? true
+                if own == nil, isShared { common = status } else { reader = audience.reader }
             }
             guard let status, !status.isHidden(in: audience.stream.place) else { continue }
             let mayQuote = audience.reader.map { microblog.posts.mayQuote(id, $0) } ?? false

@@ -169,6 +169,7 @@ extension BlogIndex.State {
         switch fact {
         case .favourite(_, _, let author): return author.isRemote ? isUndone ? .undoLike : .like : nil
         case .boost(_, let post, _):
+            guard !limited.isMembersOnly(post) else { return nil }
             // If the post is gone or hidden, other instances still have to learn that the boost is undone.
             guard author(ofPost: post).map(isSuspended) ?? true ? isUndone : isForAll(post) else { return nil }
             return isUndone ? .undoBoost : .boost
