@@ -50,6 +50,19 @@ struct MailTests {
         }
     }
 
+    @Test("A mailed link still needs the second factor")
+    func secondFactor() async throws {
+        try await MailingSite.use { site in
+            try await site.addAddress(of: site.bob)
+            let (codes, visitor) = (try await site.bob.addApp().codes, site.visitor)
+            try await site.askForLink("bob")
+            let page = try await visitor.send(
+                "/new-password", [("code", try await site.code()), ("password", "quite another horse")])
+            #expect(try await visitor.get("/account").status == 303)
+            #expect(try await visitor.enter(codes[0], on: page).status == 303)
+        }
+    }
+
     @Test("Requests for links are limited for each account and each network address")
     func limits() async throws {
         try await MailingSite.use { site in
@@ -126,6 +139,8 @@ struct MailTests {
             let following = Task { await database.index.follow(database.store) }
             defer { following.cancel() }
             try await eventually("both are known") { database.index.read { $0.openReports.count } == 2 }
+            for _ in 0..<2 { await database.mailStaff(subject: "An appeal is waiting", path: "/moderation/appeals") }
+            #expect(try await site.mails().count == 1)
             for expected in [0, 1, 0] {
                 var reports = ReportMails(database: database)
                 try await reports.announce()

@@ -53,7 +53,8 @@ struct MailingSite {
             try await site.ada.setUp()
             try await site.bob.signUp(invitedBy: site.ada)
             try await eventually("the address is known") { (try? await site.queue.siteAddress()) != nil }
-            try await site.send("/admin/mail", settings, as: site.ada)
+            let saved = try await site.send("/admin/mail", settings, as: site.ada)
+            try #require(saved.status == 200)
             try await body(site)
         }
     }

@@ -14,7 +14,7 @@ extension TestBrowser {
         try await send("/login", [("name", name), ("password", Self.password)])
     }
 
-    fileprivate func enter(
+    func enter(
         _ code: String, on page: RawClient.Reply, at path: String = "/login/second-step",
         _ more: [(String, String)] = []
     ) async throws -> RawClient.Reply {
@@ -27,7 +27,7 @@ extension TestBrowser {
     }
 
     /// - Returns: the app's key and the recovery codes.
-    fileprivate func addApp() async throws -> (key: String, codes: [String]) {
+    func addApp() async throws -> (key: String, codes: [String]) {
         let page = try await confirm("/account/security/app")
         let key = try #require(page.body.firstMatch(of: #/secret=([A-Z2-7]{32})/#)?.1)
         let bits = key.utf8.flatMap { letter -> [UInt8] in

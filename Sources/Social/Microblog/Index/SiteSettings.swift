@@ -14,7 +14,7 @@ struct SiteSettings: Sendable {
     private(set) var addresses: [UInt64: ServedAddress] = [:]
     /// The cluster's secret for signatures; nil until it is first needed.
     private(set) var secret: [UInt8]?
-    /// The id of the `MailSettings`; nil if the site sends no mail.
+    /// The id of `MailSettings.marker`; nil if the site sends no mail.
     private(set) var mail: UInt64?
     /// Nil unless an admin has made rules against spam.
     private(set) var spam: SpamFilter?

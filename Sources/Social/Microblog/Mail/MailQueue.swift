@@ -26,7 +26,7 @@ struct MailQueue: BlogService {
         // Before there are accounts, anybody can write such a tuple.
         guard try await database.isSetUp(consistency) else { return nil }
         return try await server.read(
-            MailSettings.template, from: BlogSpaces.settings, timeout: .none, consistency: consistency
+            MailSettings.template, from: BlogSpaces.credentials, timeout: .none, consistency: consistency
         ).tuple
     }
 

@@ -41,15 +41,16 @@ package struct MailService: BlogService {
     /// Turns mail on, or changes its settings. Mails that wait are tried again at once.
     package func set(_ entered: MailSettings, by who: Administrator) async throws {
         // An older server would keep the address of a deleted account, and refuse mailed links.
-        try await database.confirmUpgraded()
+        try database.requireRichPosts()
         var new = entered
         new.sender = new.sender.trimmed
         new.server.authority = new.server.authority.split(whereSeparator: \.isNewline).joined(separator: "\n").trimmed
         new.keepPassword(of: try await settings(.linearizable))
         try new.check()
         _ = try await queue.siteAddress()
-        let written = Transaction.Step.write(new.fields(try await MailSeal(database)), to: BlogSpaces.settings)
-        try await replaceSettings(by: who, [written, .auditEntry("mail", who.name, "", "on")])
+        let written = Transaction.Step.write(new.fields(try await MailSeal(database)), to: BlogSpaces.credentials)
+        let marker = Transaction.Step.write(MailSettings.marker, to: BlogSpaces.settings)
+        try await replaceSettings(by: who, [written, marker, .auditEntry("mail", who.name, "", "on")])
     }
 
     /// Deletes the settings, and gives up the mails that wait. People keep their addresses.
@@ -59,8 +60,11 @@ package struct MailService: BlogService {
     }
 
     private func replaceSettings(by who: Administrator, _ steps: [Transaction.Step]) async throws {
-        let former = Transaction.Step.takeIfAny(space: BlogSpaces.settings, .init(MailSettings.template))
-        try await database.commit(BlogTransaction(by: who, atLeast: .admin, [former] + steps))
+        let former: [Transaction.Step] = [
+            .remove(credential: MailSettings.template),
+            .takeIfAny(space: BlogSpaces.settings, .init(exactly: MailSettings.marker)),
+        ]
+        try await database.commit(BlogTransaction(by: who, atLeast: .admin, former + steps))
     }
 
     package func clearFailures(by who: Administrator) async throws {

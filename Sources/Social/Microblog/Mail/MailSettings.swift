@@ -3,12 +3,14 @@ import SMTP
 import Sodium
 import TupleSpace
 
-/// The site's mail server and sender. Kept as `("mail", map)` in the settings.
+/// The site's mail server and sender. Kept as `("mail", map)` in the credentials, which `/v1` never serves.
 package struct MailSettings: Equatable, Sendable {
     package var server = SMTPServer()
     package var sender = ""
 
     static let template = Template([.literal(.string("mail")), .type(.map)])
+    /// This tuple in the settings tells the index that mail is on.
+    static let marker: [Value] = [.string("mail"), .bool(true)]
 
     package init() {}
 
