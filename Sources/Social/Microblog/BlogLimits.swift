@@ -59,6 +59,8 @@ package enum BlogLimits {
     static let passkeyBytes = 1_100
     static let passkeyResponseBytes = 16_384
     package static let recoveryCodes = 10
+    /// The wrong codes of an authenticator app, at all servers together.
+    package static let wrongCodesPerDay = 20
     /// The time for the second step of a sign-in, and for adding a factor.
     package static let ticketMilliseconds: UInt64 = 600_000
 

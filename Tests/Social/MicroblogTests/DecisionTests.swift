@@ -1,3 +1,5 @@
+import Federation
+
 @testable import Microblog
 import Testing
 import TupleSpace
@@ -98,6 +100,32 @@ struct DecisionTests {
             #expect(decisions.isLimited(bea))
             try await decisions.endDecisions(at: site.blog.clock.now + 2 * Self.day)
             #expect(try await site.notifications(of: site.bob).count == 1)
+        }
+    }
+
+    @Test("a remote account does not escape its limit by moving")
+    func move() async throws {
+        try await FederatedMicroblog.use { site in
+            let decisions = site.blog.decisions
+            await site.receive(.follow("carol"))
+            try await decisions.decide(Measure(.limit, days: 1), about: "bea@b.example", by: .user(site.alice))
+            await site.receive(.move(to: .remote(FederatedMicroblog.person("bea", at: "c.example"))))
+            #expect(decisions.isLimited("bea@c.example"))
+            try await decisions.endDecisions(at: site.blog.clock.now + 2 * Self.day)
+            #expect(!decisions.isLimited("bea@c.example"))
+        }
+    }
+
+    @Test("many deleted posts do not push a warning out of the history")
+    func history() async throws {
+        try await TestMicroblog.use(level: FeatureLevels.highest) { test in
+            let blog = test.microblog
+            try await blog.decisions.decide(Measure(.warning, text: "stop"), about: "bob", by: staff)
+            let notice = Decision(.deletedPost, about: "bob", by: "alice").written
+            try await blog.database.commit(
+                BlogTransaction(Array(repeating: notice, count: BlogLimits.decisionsPerAccount)))
+            try await blog.decisions.prune(at: blog.clock.now)
+            #expect(try await blog.database.decisions(about: "bob").last?.kind == .warning)
         }
     }
 

@@ -99,6 +99,25 @@ struct RestoringTests {
         }
     }
 
+    @Test("Later rules for spam and second factors still apply, and a later blocklist can be taken back")
+    func safeguards() async throws {
+        try await FederatedMicroblog.use { site in
+            let (staff, address) = (Administrator.operator("a test"), "https://lists.example/one")
+            var (spam, listed) = (SpamRules(), HostRule(.block, "b.example"))
+            (spam.words, listed.isListed) = (["coins"], true)
+            let all: [[Value]] = [spam.fields, StaffFactorRule.requirement, [.string("blocklist"), .string(address)]]
+            try await restore(site.test) { later in
+                (later.safeguards, later.rules) = (all, [listed])
+            } _: { blog in
+                let state = try await blog.restoring.latestState()
+                #expect(state.safeguards == all && state.rules == [listed])
+                try await blog.blocklists.unsubscribe(address, by: staff)
+                let rules = try await blog.federationAdmin.storedRules()
+                #expect(rules.isEmpty)
+            }
+        }
+    }
+
     @Test("The site keeps the id of its first cluster, however often it is restored")
     func siteID() async throws {
         try await TestMicroblog.use { test in

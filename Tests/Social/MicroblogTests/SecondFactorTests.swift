@@ -45,6 +45,28 @@ struct SecondFactorTests {
         #expect(key.step(of: "287082", at: 90_000) == nil && key.step(of: "", at: 30_000) == nil)
     }
 
+    @Test("All servers together check only a few wrong codes a day, and recovery codes still work")
+    func guessing() async throws {
+        try await withPasskey { test, bob, _, codes in
+            let (blog, other, enrolment) = (test.microblog, otherServer(test), test.microblog.sessions.enrolment)
+            let ticket = try await enrolment.begin(for: bob, password: password)
+            let (key, step) = (try await enrolment.appKey(for: bob, ticket: ticket), blog.clock.now / 30_000)
+            _ = try await enrolment.addApp(for: bob, ticket: ticket, code: key.code(at: step) ?? "")
+            for number in 0..<BlogLimits.wrongCodesPerDay {
+                await expectProblem(.notAllowed) { try await use("12345", at: number.isMultiple(of: 2) ? blog : other) }
+            }
+            await expectProblem(.tooMany) { try await use(key.code(at: step + 1), at: blog) }
+            try await use(codes[0], at: blog)
+
+            let link = try await blog.sessions.makePasswordLink(for: "bob", by: try await test.signIn("alice"))
+            _ = try await blog.sessions.choosePassword(password, by: link)
+            try await use(key.code(at: step + 1), at: blog)
+            let attempts = try await blog.database.readAll(
+                SecondFactorService.attempts(of: "bob"), from: BlogSpaces.credentials)
+            #expect(attempts.count == BlogLimits.wrongCodesPerDay)
+        }
+    }
+
     @Test("Of two servers that get the same code at once, one accepts it")
     func codesWorkOnce() async throws {
         try await withPasskey { test, bob, _, codes in

@@ -63,6 +63,7 @@ struct ManualLimitTests {
         "passkeys": BlogLimits.passkeys,
         "characters of a passkey's name": BlogLimits.passkeyLabelLength,
         "recovery codes": BlogLimits.recoveryCodes,
+        "wrong codes of an authenticator app in a day": BlogLimits.wrongCodesPerDay,
         "minutes to enter or add a second factor": Int(BlogLimits.ticketMilliseconds / 60_000),
         "people on all lists": BlogLimits.listMembers,
         "filters": BlogLimits.filters,

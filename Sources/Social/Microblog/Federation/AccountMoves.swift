@@ -167,6 +167,10 @@ extension InboxService {
             // The new account must be known before a block can be delivered to it.
             try await federation.remember(person)
             federation.steps(toCopyRuleOf: old, to: person, &transaction)
+            transaction.add(
+                contentsOf: index.read {
+                    $0.moderation.steps(toCopyLimitOf: AccountName(old.name), to: AccountName(person.name))
+                })
         }
         try await federation.steps(toRemember: old, in: &transaction)
         // If the server dies midway, the `Move` comes again, and the rest is copied then.

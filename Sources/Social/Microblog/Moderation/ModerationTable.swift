@@ -1,3 +1,4 @@
+import Federation
 import TupleSpace
 
 /// The decisions and the applicants in the index.
@@ -12,6 +13,17 @@ struct ModerationTable: Sendable {
     private(set) var limits: [AccountName: [UInt64: UInt64]] = [:]
     /// By tuple id.
     fileprivate(set) var applicants: [UInt64: Applicant] = [:]
+
+    /// The steps that limit the new account of a remote actor who moves, until the same time as the old one.
+    func steps(toCopyLimitOf old: AccountName, to new: AccountName) -> [Transaction.Step] {
+        // An actor who moves again and again must not fill the index.
+        guard limits[new] == nil, limits.count < FederationLimits.rules,
+            let id = limits[old]?.keys.max(), let limit = decisions[id]
+        else { return [] }
+        var copy = Decision(.limit, about: new, by: limit.moderator)
+        (copy.text, copy.rules, copy.until) = (limit.text, limit.rules, limit.until)
+        return [copy.written]
+    }
 
     fileprivate mutating func change(_ decision: Decision, _ id: UInt64, isPresent: Bool) {
         let isInForce = isPresent && decision.isInForce
@@ -42,6 +54,8 @@ extension BlogIndex.State {
         // The inbox holds the follows of remote accounts, because their instances wait for an answer.
         if !name.isRemote { holdFollows(by: name, above: moderation.limits[name]?.values.min()) }
     }
+
+    var hasLimits: Bool { !moderation.limits.isEmpty || federation.hasLimits }
 
     /// Whether a moderator or a rule for an instance limits the account.
     func isLimited(_ name: AccountName) -> Bool { moderation.limits[name] != nil || federation.isLimited(name) }

@@ -14,7 +14,7 @@ extension NotificationService {
     package func notificationPolicy(of user: SignedInUser) -> NotificationPolicy {
         index.read { state in
             var policy = state.person(user.name)?.attention.policy ?? NotificationPolicy()
-            if state.federation.hasLimits, policy.actions[.limitedAccounts] == nil {
+            if state.hasLimits, policy.actions[.limitedAccounts] == nil {
                 policy.actions[.limitedAccounts] = .filter
             }
             return policy
@@ -58,7 +58,7 @@ extension NotificationService {
 extension BlogIndex.State {
     /// The oldest first.
     fileprivate func keptBackNotifications(of name: AccountName) -> [BlogIndex.Notification] {
-        guard let person = person(name), !person.attention.policy.actions.isEmpty || federation.hasLimits else {
+        guard let person = person(name), !person.attention.policy.actions.isEmpty || hasLimits else {
             return []
         }
         var selection = BlogIndex.NotificationSelection()

@@ -37,6 +37,8 @@ struct LatestState: Equatable, Sendable {
     var mailboxes: [AccountName: Mailbox] = [:]
     /// The tuples of moderators' decisions, oldest first.
     var decisions: [[Value]] = []
+    /// Pairs of a kind and a value: see `RestoreService.safeguards`.
+    var safeguards: [[Value]] = []
 
     /// Finds the tuples for `passwords`.
     static let passwordTemplate = Template([.any, .literal(.string("scrypt"))] + Array(repeating: .any, count: 5))
@@ -72,6 +74,7 @@ struct LatestState: Equatable, Sendable {
         for actor in actors { add([.string("actor")] + actor.fields) }
         for mailbox in mailboxes.values { add(mailbox.fields) }
         for fields in decisions { add(fields) }
+        for fields in safeguards { add([.string("safeguard")] + fields) }
         if let lastBackup { add(lastBackup.fields) }
         if access != .open { add(access.fields) }
         var last: UInt64 = 0
@@ -144,6 +147,7 @@ struct LatestState: Equatable, Sendable {
         case ("actor", 4): if let actor = RemotePerson(Array(fields[1...])) { actors.append(actor) }
         case ("mailbox", 4): if let mailbox = Mailbox(fields) { mailboxes[mailbox.name] = mailbox }
         case ("decision", 3): decisions.append(fields)
+        case ("safeguard", 3): safeguards.append(Array(fields[1...]))
         case ("backup", 2): lastBackup = Backup(fields)
         case ("access", 2): access = SiteAccess(fields) ?? .closed
         case ("posts", 2):

@@ -85,6 +85,7 @@ extension RestoreService {
         }
         latest.factors = try await sessions.secondFactors.all(.local)
         try await addBlocks(to: &latest)
+        latest.safeguards = try await safeguards()
         latest.reasons = try await database.suspensionReasons()
         latest.tokens = Set(try await admin.allTokens(consistency: .local).map(\.digest))
         latest.mailboxes = try await MailQueue(database: database).mailboxes()

@@ -49,6 +49,7 @@ package struct RestoreService: BlogService {
                 try await MailQueue(database: database).restoreMailboxes(of: later, beside: now)
                 try await reopenSessions(of: later, beside: now, restoredAt: restored.time)
                 try await repeatBlocks(of: later, beside: now)
+                try await repeatSafeguards(of: later, beside: now)
                 let renewed = try await passwordsSince(min(restored.time, later.time + 1))
                 let actions = index.read { $0.undone(since: later, now, tokens, clock) }.filter { action in
                     action.kind != .password || !renewed.contains(action.name.key)

@@ -53,13 +53,16 @@ package struct SecondFactorService: BlogService {
             next.passkeys[place].counter = response.counter
             steps += try await ticket(response.challenge, for: .challenge).steps
         case .code(let typed):
-            if let step = try await appKey(of: factors)?.step(of: typed, at: clock.now), step > factors.usedStep {
-                next.usedStep = step
-            } else if let place = factors.recoveryCodes.firstIndex(of: RecoveryCode.digest(typed)) {
+            if let place = factors.recoveryCodes.firstIndex(of: RecoveryCode.digest(typed)) {
                 next.recoveryCodes.remove(at: place)
                 steps.append(.auditEntry("use recovery code", name, name))
             } else {
-                throw BlogError.wrongCode
+                guard let key = try await appKey(of: factors) else { throw BlogError.wrongCode }
+                steps.append(try await recordAttempt(by: name))
+                guard let step = key.step(of: typed, at: clock.now), step > factors.usedStep else {
+                    throw BlogError.wrongCode
+                }
+                next.usedStep = step
             }
         }
         return steps + next.steps(at: clock.now)
@@ -163,6 +166,7 @@ package struct SecondFactorService: BlogService {
 
     /// Deletes the tuples of a deleted account.
     func deleteAll(of name: AccountName) async throws {
+        try await database.takeAll(Self.attempts(of: name), BlogSpaces.credentials)
         try await database.takeAll(SecondFactors.template(key: name.key), BlogSpaces.credentials)
         try await database.takeAll(Template(exactly: StaffFactorRule.marker(of: name.key)), BlogSpaces.settings)
     }

@@ -51,6 +51,23 @@ struct SharedBlocklistTests {
         }
     }
 
+    @Test("a moderator cannot undo a listed block, not even by a rule for a domain above or below it")
+    func moderators() async throws {
+        try await FederatedMicroblog.use { site in
+            try await SharedList(site: site).accept("x.b.example")
+            _ = try await site.blog.accounts.setRole(.moderator, of: "carol", by: site.alice)
+            let (carol, rules) = (try await site.test.signIn("carol"), site.federationAdmin)
+            for rule in [
+                HostRule(.limit, "b.example"), HostRule(.limit, "y.x.b.example"), HostRule(.block, "x.b.example"),
+            ] {
+                await expectProblem(.notAllowed) { try await rules.set(rule, by: carol) }
+            }
+            try await rules.set(HostRule(.limit, "c.example"), by: carol)
+            try await rules.set(HostRule(.block, "b.example"), by: carol)
+            try await rules.set(HostRule(.limit, "b.example"), by: site.alice)
+        }
+    }
+
     @Test("lists are read however they were saved, and a broken download changes nothing")
     func downloads() async throws {
         try await FederatedMicroblog.use { site in

@@ -64,8 +64,8 @@ extension FederationAdmin {
             if former == nil { try await checkRoom(for: 1) }
             let rule = change.applied(to: former?.rule, for: host)
             if let former, former.rule == rule { return former }
-            var transaction = try BlogTransaction(
-                by: administrator, atLeast: Self.role(toChange: former?.rule, to: rule))
+            let role = try await overrulesList(rule) ? Account.Role.admin : Self.role(toChange: former?.rule, to: rule)
+            var transaction = try BlogTransaction(by: administrator, atLeast: role)
             if let former {
                 transaction.replace(
                     Template(exactly: former.rule.fields), in: FederationSpaces.rules, with: rule.fields)
@@ -127,6 +127,17 @@ extension FederationAdmin {
             !$0.host.contains("@") && [.allow, .accept].contains($0.kind)
         }
         return needsAdmin || old?.isListed == true && new?.kind != .block ? .admin : .moderator
+    }
+
+    /// Whether a rule would weaken a shared blocklist, also for a domain above or below its own. A listed block that
+    /// becomes the site's own counts, too, because a moderator could then remove it.
+    private func overrulesList(_ new: HostRule) async throws -> Bool {
+        guard !new.host.contains("@") else { return false }
+        let rules = try await currentRules().all
+        if let old = rules[new.host]?.rule, old.isListed, old.kind == .block { return true }
+        return rules.values.lazy.map(\.rule).contains {
+            $0.isListed && !new.covers($0) && ($0.holds(for: new.host) || new.holds(for: $0.host))
+        }
     }
 
     static func template(for host: String) -> Template { .strings(host, nil, nil) }

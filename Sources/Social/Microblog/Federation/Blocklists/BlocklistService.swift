@@ -71,7 +71,8 @@ package struct BlocklistService: BlogService {
         try administrator.require(.admin)
         var lists = try await read()
         let list = lists.all.remove(at: try lists.place(of: address))
-        if list.applied != nil { lists.isSettled = false }
+        // After a restore, even a list without an applied version may have rules.
+        lists.isSettled = false
         try await save(
             lists,
             BlogTransaction(

@@ -32,7 +32,10 @@ extension DecisionService {
     func prune(at now: UInt64) async throws {
         let finished = index.read { $0.moderation.decisions.values.filter { !$0.isInForce && !$0.hasOpenAppeal } }
         for decisions in Dictionary(grouping: finished, by: \.name).values {
-            for (place, decision) in decisions.sorted(by: { $0.id > $1.id }).enumerated() {
+            // The notices of a bulk deletion must not push the account's warnings and suspensions out of its history.
+            let newest = decisions.sorted { $0.id > $1.id }
+            let ranked = newest.filter { $0.kind != .deletedPost } + newest.filter { $0.kind == .deletedPost }
+            for (place, decision) in ranked.enumerated() {
                 let expiry = (decision.ended ?? clock.time(of: decision.id)) + Limits.leaseMilliseconds
                 guard place >= BlogLimits.decisionsPerAccount || expiry <= now else { continue }
                 try await database.commitUnlessChanged(BlogTransaction([decision.removal]))

@@ -1,0 +1,36 @@
+import Federation
+import TupleSpace
+
+/// Carries the rules against spam, the staff's need for a second factor, and the subscriptions to blocklists across a restore.
+extension RestoreService {
+    private static let blocklistKind = "blocklist"
+
+    func safeguards() async throws -> [[Value]] {
+        let (spam, needsFactor) = index.read { ($0.settings.spam, $0.settings.factors.isRequired) }
+        let settings = [spam?.rules.fields, needsFactor ? StaffFactorRule.requirement : nil].compactMap { $0 }
+        let lists = try await subscriptions()?.all ?? []
+        return settings + lists.map { [Value.string(Self.blocklistKind), .string($0.address)] }
+    }
+
+    func repeatSafeguards(of later: LatestState, beside now: LatestState) async throws {
+        for fields in later.safeguards where !now.safeguards.contains(fields) {
+            guard fields[0].text == Self.blocklistKind else {
+                let former = Transaction.Step.takeIfAny(
+                    space: BlogSpaces.settings, .init(Template([.literal(fields[0]), .any])))
+                try await database.commit(BlogTransaction([former, .write(fields, to: BlogSpaces.settings)]))
+                continue
+            }
+            // The list's rules are repeated with all others. Without the subscription, nobody could take them back.
+            guard var lists = try await subscriptions(), let address = fields[1].text else { continue }
+            lists.all.append(BlocklistSubscription(address: address))
+            try await database.commit(BlogTransaction(lists.steps))
+        }
+    }
+
+    /// Nil if the site has never federated. Until then, any member can write to the space.
+    private func subscriptions() async throws -> BlocklistSubscriptions? {
+        guard index.read({ $0.federation.setting != nil }) else { return nil }
+        let stored = try await database.readAll(BlocklistSubscriptions.template, from: FederationSpaces.hosts)
+        return BlocklistSubscriptions(stored.first?.tuple.fields)
+    }
+}
