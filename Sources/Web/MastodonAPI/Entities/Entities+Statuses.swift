@@ -53,7 +53,7 @@ extension Entities {
             "edited_at": .text(post.edited.map(time)),
             "sensitive": .bool(details.isSensitive || !details.warning.isEmpty),
             "spoiler_text": .string(details.warning),
-            "visibility": .string(post.visibility.rawValue), "local_only": .bool(details.isMembersOnly),
+            "local_only": .bool(details.isMembersOnly), "visibility": .string(post.visibility.rawValue),
             // Other instances do not name a language for each post, and a wrong one would hide the button that
             // translates it.
             "language": .text(
