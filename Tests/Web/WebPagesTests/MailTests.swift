@@ -54,7 +54,7 @@ struct MailTests {
     func secondFactor() async throws {
         try await MailingSite.use { site in
             try await site.addAddress(of: site.bob)
-            let (codes, visitor) = (try await site.bob.addApp().codes, site.visitor)
+            let (codes, visitor) = (try await site.bob.addApp().codes, TestBrowser(site.bob.client, "bob"))
             try await site.askForLink("bob")
             let page = try await visitor.send(
                 "/new-password", [("code", try await site.code()), ("password", "quite another horse")])
