@@ -174,6 +174,9 @@ struct SnapshotRestoreCommand: AsyncParsableCommand {
         let cluster = NewCluster(plan: new, data: path)
         try cluster.keepPlan()
         Terminal.line("\(path) holds the state of \(file), as server \(new.name) of cluster \(new.cluster).")
+        if later.isEmpty {
+            Terminal.say("No latest state was found, so any passkeys and recovery codes will be dropped: see --former.")
+        }
         if try BackupFolder.federates(source) { Terminal.line(FederationAdmin.sentence(for: .copy).description) }
         cluster.sayHowToStart()
     }

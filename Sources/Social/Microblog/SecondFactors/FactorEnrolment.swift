@@ -116,8 +116,9 @@ package struct FactorEnrolment: BlogService {
         let old = try await service.factors(of: name)
         guard old.areOn else { return false }
         var empty = SecondFactors(key: name.key)
-        empty.version = old.version
-        transaction.add(contentsOf: empty.steps(at: clock.now))
+        // A sign-in at the same moment must not make the reset fail.
+        empty.version = max(clock.now, old.version + 1)
+        transaction.add(contentsOf: empty.replacement)
         transaction.add(.auditEntry("reset second factors", administrator.name, account.name))
         try await database.commit(transaction)
         try await sessions.endBrowserSessions(of: account.name)
@@ -133,7 +134,7 @@ package struct FactorEnrolment: BlogService {
     private func save(_ factors: SecondFactors, for user: SignedInUser, _ steps: [Transaction.Step]) async throws {
         do {
             try await database.commit(
-                BlogTransaction(for: user, atLeast: .user, [factors.unchanged] + steps + factors.steps(at: clock.now)))
+                BlogTransaction(for: user, atLeast: .user, steps + factors.steps(at: clock.now)))
         } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.expiredTicket }
     }
 }

@@ -44,7 +44,7 @@ package struct SecondFactorService: BlogService {
     func use(_ response: FactorResponse, of factors: SecondFactors, by name: AccountName) async throws -> [Transaction
         .Step]
     {
-        var (next, steps) = (factors, [factors.unchanged])
+        var (next, steps) = (factors, [Transaction.Step]())
         switch response {
         case .passkey(let response):
             guard let place = factors.passkeys.firstIndex(where: response.isSigned) else {

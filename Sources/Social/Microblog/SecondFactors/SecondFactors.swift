@@ -51,17 +51,20 @@ package struct SecondFactors: Equatable, Sendable {
 
     static func template(key: String? = nil) -> Template { .strings(kind, key, nil, nil) }
 
-    /// Fails if the factors have changed since they were read.
+    private var sameVersion: Template { Template(fields.prefix(3).map { .literal($0) } + [.any]) }
+
+    /// Fails if the factors have changed since they were read. A transaction finds each tuple only once, so one that changes them uses only
+    /// `steps(at:)`.
     var unchanged: Transaction.Step {
         guard version > 0 else { return .absent(space: BlogSpaces.credentials, .init(Self.template(key: key))) }
-        return .read(space: BlogSpaces.credentials, .init(Template(fields.prefix(3).map { .literal($0) } + [.any])))
+        return .read(space: BlogSpaces.credentials, .init(sameVersion))
     }
 
-    /// The steps that store these factors as a new version.
+    /// The steps that store these factors as a new version. They fail if the stored ones have changed since they were read.
     func steps(at now: UInt64) -> [Transaction.Step] {
         var next = self
         next.version = max(now, version + 1)
-        return next.replacement
+        return [version > 0 ? .take(space: BlogSpaces.credentials, .init(sameVersion)) : unchanged] + next.replacement
     }
 
     /// The steps that store these factors in place of any others.

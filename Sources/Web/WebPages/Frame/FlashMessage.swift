@@ -31,8 +31,8 @@ struct FlashMessage: Sendable {
     var secret: String?
     /// The page that shows the notice, or nil for the page with the form.
     var address: String?
-    /// The cookie header that deletes the notice in the browser.
-    fileprivate(set) var end = ""
+    /// The cookie header that deletes the notice in the browser; nil if no cookie carried it.
+    fileprivate(set) var end: String?
 
     init(_ text: String, undo: Undo? = nil, secret: String? = nil, address: String? = nil) {
         (self.text, self.undo, self.secret, self.address) = (text, undo, secret, address)
