@@ -11,6 +11,8 @@ import TupleJSON
 import TupleSpace
 
 /// The web pages. The server renders them, and they work without JavaScript.
+///
+/// This type has the frame that all pages share, and the pages for reading and posting. Each other area has a type of its own.
 package struct WebPages: Sendable {
     let microblog: Microblog
     let cluster: any ClusterView
@@ -37,6 +39,14 @@ package struct WebPages: Sendable {
         self.tuples = tuples
     }
 
+    var adminPages: AdminPages { AdminPages(pages: self) }
+    var moderationPages: ModerationPages { ModerationPages(pages: self) }
+    var spamPages: SpamPages { SpamPages(pages: self) }
+    var settingsPages: SettingsPages { SettingsPages(pages: self) }
+    var signInPages: SignInPages { SignInPages(pages: self) }
+    var listPages: ListPages { ListPages(pages: self) }
+    var clusterPages: ClusterPages { ClusterPages(pages: self) }
+
     package var routes: Routes {
         var routes = Routes(.page)
         addTimelines(to: &routes)
@@ -54,9 +64,8 @@ package struct WebPages: Sendable {
         addRequests(to: &routes)
         addReportPerson(to: &routes)
         addPostPeople(to: &routes)
-        addLists(to: &routes)
-        addCollections(to: &routes)
-        addFilters(to: &routes)
+        listPages.addRoutes(to: &routes)
+        settingsPages.addRoutes(to: &routes)
         addQuotes(to: &routes)
         addPolls(to: &routes)
         addReading(to: &routes)
@@ -64,7 +73,7 @@ package struct WebPages: Sendable {
         addExplore(to: &routes)
         addSearch(to: &routes)
         addMessages(to: &routes)
-        addCluster(to: &routes)
+        clusterPages.addRoutes(to: &routes)
         var asset = RouteOptions.page
         asset.isSameForAll = true
         routes.on(.get, "/assets/:name", asset) { context in
@@ -73,39 +82,13 @@ package struct WebPages: Sendable {
             }
             return try asset.response(to: context)
         }
-        addSignIn(to: &routes)
-        addSecondStep(to: &routes)
-        addSecurity(to: &routes)
-        addAdminFactors(to: &routes)
+        signInPages.addRoutes(to: &routes)
+        adminPages.addRoutes(to: &routes)
         addNewcomers(to: &routes)
-        addAccount(to: &routes)
-        addOwnData(to: &routes)
-        addOldPosts(to: &routes)
-        addMoving(to: &routes)
-        addAuthorize(to: &routes)
-        addModeration(to: &routes)
-        addAdminPeople(to: &routes)
-        addAdminPerson(to: &routes)
-        addAccountActions(to: &routes)
-        addAdminTopics(to: &routes)
-        addSpam(to: &routes)
-        addActivityLog(to: &routes)
-        addNewPassword(to: &routes)
-        addOverview(to: &routes)
-        addSite(to: &routes)
-        addEmoji(to: &routes)
-        addAppearance(to: &routes)
+        moderationPages.addRoutes(to: &routes)
+        spamPages.addRoutes(to: &routes)
         addAnnouncements(to: &routes)
-        addAdminAnnouncements(to: &routes)
-        addRelays(to: &routes)
         addFederatedTimeline(to: &routes)
-        addFederation(to: &routes)
-        addInvitations(to: &routes)
-        addAccess(to: &routes)
-        addMail(to: &routes)
-        addStorage(to: &routes)
-        addQueues(to: &routes)
-        addBackups(to: &routes)
         addSpaces(to: &routes)
         addFeeds(to: &routes)
         addAbout(to: &routes)

@@ -88,7 +88,7 @@ extension WebPages {
         guard let (problem, status) = Self.problem(error, say) else { throw error }
         form.problem = problem
         if (error as? BlogError)?.canAppeal == true {
-            form.links.insert(.init(text: say("Appeal the suspension"), url: Self.appealPath), at: 0)
+            form.links.insert(.init(text: say("Appeal the suspension"), url: ModerationPages.appealPath), at: 0)
         }
         return show(form, status: status)
     }
@@ -110,6 +110,19 @@ extension WebPages {
         case let error as APIError where error.status == .tooManyRequests: return (say.waiting(error), error.status)
         case let error as APIError where error.status == .unprocessableContent: return (error.message, error.status)
         default: return nil
+        }
+    }
+
+    /// Performs an action that needs a signed-in user's password. If it is wrong, the message does not doubt the name, as the one for signing in
+    /// does.
+    @discardableResult
+    func asked<T: Sendable>(
+        _ user: SignedInUser, _ context: RequestContext, _ body: @Sendable () async throws -> T
+    ) async throws -> T {
+        do {
+            return try await passwords.check(.user(user), context, body)
+        } catch let problem as BlogError where problem == BlogError.wrongPassword {
+            throw BlogError(.notAllowed, "Your current password is wrong.")
         }
     }
 }

@@ -45,18 +45,18 @@ struct SettingsHead: Sendable {
     var problem: String?
 }
 
-extension WebPages {
+extension SettingsPages {
     func settings(
         _ page: SettingsPage, _ viewer: Viewer, _ outcome: FormOutcome
     ) async -> (frame: Frame, head: SettingsHead) {
         let say = viewer.say
-        let pages = SettingsPage.allCases.filter { $0 != .moving || viewer.isFederated || $0 == page }
+        let shown = SettingsPage.allCases.filter { $0 != .moving || viewer.isFederated || $0 == page }
         let hasMail = await offersMailbox(to: viewer)
-        let tabs = pages.filter { $0 != .email || hasMail || $0 == page }.map {
+        let tabs = shown.filter { $0 != .email || hasMail || $0 == page }.map {
             PageTab(url: $0.rawValue, label: $0.label(say), isCurrent: $0 == page)
         }
         return (
-            await frame("\(page.label(say)) · \(say("Settings"))", at: page.rawValue, viewer),
+            await pages.frame("\(page.label(say)) · \(say("Settings"))", at: page.rawValue, viewer),
             SettingsHead(tabs: tabs, token: viewer.formToken, problem: outcome.problem)
         )
     }

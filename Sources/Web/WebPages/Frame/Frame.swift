@@ -121,7 +121,7 @@ extension WebPages {
         frame.announcements = announcements(for: viewer, onTimeline: place == .home || place == .everyone)
         if place == .home, frame.banner == nil, let user = viewer.user, microblog.autoDeletion.isPaused(for: user.name)
         {
-            frame.banner = Self.autoDeletionPause(say)
+            frame.banner = SettingsPages.autoDeletionPause(say)
         }
         return frame
     }

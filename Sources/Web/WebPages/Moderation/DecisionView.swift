@@ -52,7 +52,9 @@ struct DecisionView: Sendable {
         (canAppeal, canAnswer) = (isOwn && decision.canAppeal(clock), !isOwn && decision.hasOpenAppeal)
         canWithdraw = !isOwn && decision.kind == .warning && decision.ended == nil && !decision.hasOpenAppeal
         if !isOwn {
-            (subjectURL, moderator) = (WebPages.moderationPath(of: decision.name), shown(decision.moderator.text))
+            (subjectURL, moderator) = (
+                ModerationPages.moderationPath(of: decision.name), shown(decision.moderator.text)
+            )
         }
         if isOwn, isInForce, decision.kind == .limit { effect = Self.effectOfLimit(say) }
         // The post may have been private, so the staff reads it only if its author appeals.

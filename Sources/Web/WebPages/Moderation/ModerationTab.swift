@@ -18,7 +18,7 @@ enum ModerationTab: String, CaseIterable {
     }
 }
 
-extension WebPages {
+extension ModerationPages {
     /// The page without the entries of its list.
     func moderationView(
         _ current: ModerationTab, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome
@@ -33,7 +33,8 @@ extension WebPages {
                 count: counts[tab].flatMap { $0 > 0 ? say.number($0) : nil })
         }
         return ModerationView(
-            frame: await frame(current.label(say), at: current.rawValue, viewer), heading: current.label(say),
-            tabs: adminTabs(.reports, viewer), lists: lists, token: viewer.formToken, problem: outcome.problem)
+            frame: await pages.frame(current.label(say), at: current.rawValue, viewer), heading: current.label(say),
+            tabs: pages.adminPages.adminTabs(.reports, viewer), lists: lists, token: viewer.formToken,
+            problem: outcome.problem)
     }
 }

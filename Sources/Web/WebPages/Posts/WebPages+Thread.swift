@@ -160,7 +160,7 @@ extension WebPages {
                         : say("Moderators see who reported this; \(name) does not."), isRequired: false, isLong: true),
             ], hidden: [("back", back ?? "")])
         var rule = FormPage.Field(name: "rule_ids", label: say("Which rule does it break?"))
-        rule.choices = ruleChoices(say)
+        rule.choices = moderationPages.ruleChoices(say)
         if rule.hasChoices { page.fields.insert(rule, at: 1) }
         if let choice = choiceToForward(reportAbout: reported.author, say) { page.fields.append(choice) }
         page.paragraphs = [reported.status?.original.post.excerpt(say)].compactMap { $0 }

@@ -84,7 +84,7 @@ extension WebPages {
         let say = viewer.say
         let wanted = StatusPage(
             limit: Self.accountsPerPage, maxID: try context.query(allowing: "before")["before"].flatMap(UInt64.init))
-        var (frame, head) = await settings(.hidden, viewer, .none)
+        var (frame, head) = await settingsPages.settings(.hidden, viewer, .none)
         frame.path = list.rawValue
         var view = HiddenView(frame: frame, settings: head, tabs: HiddenList.tabs(list, viewer), hint: list.hint(say))
         let back = Self.address(context)

@@ -124,6 +124,26 @@ extension WebPages {
         guard !hosts.isEmpty else { return nil }
         return say("The admins of \(hosts.joined(separator: ", ")) can read it, too.")
     }
+
+    /// The address of the person's own page, for visitors who are not signed in. They see remote users only in
+    /// conversations.
+    func remotePage(of timeline: Timeline, _ viewer: Viewer) -> Response? {
+        guard viewer.user == nil, case .user(let name) = timeline,
+            let page = microblog.accounts.account(named: name)?.remotePage
+        else { return nil }
+        return .redirect(page)
+    }
+
+    /// Lets a user who reports a remote user forward the report to that instance's moderators. Returns nil for local
+    /// users.
+    func choiceToForward(reportAbout account: Account, _ say: Language) -> FormPage.Field? {
+        guard let server = microblog.moderation.instanceToNotify(about: account.name) else { return nil }
+        var field = FormPage.Field(
+            name: "forward", label: say("Also tell the moderators of \(server.prefix(64))?"),
+            hint: say("They get your words and the post, but not your name."))
+        field.choices = [.init(value: "no", label: say("No")), .init(value: "yes", label: say("Yes"))]
+        return field
+    }
 }
 
 extension PersonView {

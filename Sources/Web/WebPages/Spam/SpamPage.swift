@@ -26,17 +26,10 @@ struct SpamHead: Sendable {
     var problem: String?
 }
 
-extension WebPages {
-    func addSpam(to routes: inout Routes) {
-        addSpamWaves(to: &routes)
-        addInstanceBlocks(to: &routes)
-        addSpamRules(to: &routes)
-        addBlocklists(to: &routes)
-    }
-
+extension SpamPages {
     func frame(of page: SpamPage, _ viewer: Viewer) async -> Frame {
         let say = viewer.say
-        return await frame(say("Spam") + " · " + page.label(say), at: page.rawValue, viewer)
+        return await pages.frame(say("Spam") + " · " + page.label(say), at: page.rawValue, viewer)
     }
 
     func head(of current: SpamPage, _ viewer: Viewer, _ outcome: FormOutcome) -> SpamHead {
@@ -46,7 +39,7 @@ extension WebPages {
                 url: page.rawValue, label: page.label(say), isCurrent: page == current,
                 count: page == .held && held > 0 ? say.number(held) : nil)
         }
-        return SpamHead(tabs: adminTabs(.spam, viewer), parts: parts, problem: outcome.problem)
+        return SpamHead(tabs: pages.adminPages.adminTabs(.spam, viewer), parts: parts, problem: outcome.problem)
     }
 }
 

@@ -112,7 +112,7 @@ extension WebPages {
         }
         addFollows(to: &routes)
         // Here and not with the other collections: it must come before the pages of posts, whose pattern it also matches.
-        routes.on(.get, "/@:user/collections") { try await collectionsOfPerson($0) }
+        routes.on(.get, "/@:user/collections") { try await listPages.collectionsOfPerson($0) }
     }
 
     /// The person in the path. As in Mastodon, `/@ann@this.host` is ann.
@@ -190,7 +190,7 @@ extension WebPages {
             ]
             if let role = viewer.user?.role, role >= .moderator, account.remote != nil || !account.isStranger {
                 person.links.append(
-                    .init(name: say("Moderate this account"), url: Self.moderationPath(of: name)))
+                    .init(name: say("Moderate this account"), url: ModerationPages.moderationPath(of: name)))
             }
         }
         (person.moved, person.request) = (successor(of: account, for: viewer), request)

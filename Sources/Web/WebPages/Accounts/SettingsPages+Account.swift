@@ -1,0 +1,90 @@
+import HTTPServer
+import MicroblogHTTP
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+
+/// The account page: the password, invitations and deletion.
+extension SettingsPages {
+    func addAccount(to routes: inout Routes) {
+        addProfile(to: &routes)
+        addDevices(to: &routes)
+        addPreferences(to: &routes)
+        pages.onPage(&routes, SettingsPage.account.rawValue, needs: .user) { await accountPage($1, $2) }
+        routes.on(.post, SettingsPage.account.rawValue) { context in
+            try await change(context) { user, form in
+                try await pages.asked(user, context) {
+                    try await microblog.sessions.changePassword(
+                        of: user, from: form["old"] ?? "", to: form["password"] ?? "")
+                }
+                let say = WebPages.language(context)
+                return say("Your password has been changed, and you are signed out everywhere else.")
+            }
+        }
+        routes.on(.post, "/account/invite") { context in
+            try await change(context) { user, _ in
+                let code = try await microblog.accounts.invite(as: .user, by: user)
+                return invitation(code, context)
+            }
+        }
+        addLeaving(to: &routes)
+    }
+
+    private func addLeaving(to routes: inout Routes) {
+        routes.on(.post, "/account/delete") { context in
+            let (form, viewer, user) = try await pages.submitted(context)
+            do {
+                try await pages.asked(user, context) {
+                    try await microblog.accounts.deleteAccount(of: user, password: form["password"] ?? "")
+                }
+            } catch let problem as BlogError {
+                return await accountPage(viewer, user, .problem(viewer.say(problem)))
+            } catch let error as APIError where error.status == .tooManyRequests {
+                return await accountPage(viewer, user, .problem(viewer.say.waiting(error)))
+            }
+            return await pages.signInPages.signedOut(context, to: "/account/deleted")
+        }
+        routes.on(.get, "/account/deleted") { context in
+            _ = try context.query()
+            let viewer = try await pages.viewer(context)
+            let say = viewer.say
+            var page = await pages.form(
+                say("Your account has been deleted"), viewer, action: "/account/deleted", button: nil)
+            page.paragraphs = [
+                say("Everything that you wrote here has been deleted. Nobody else can use your name."),
+                say("If you come back one day, sign up with another name and import what you downloaded."),
+            ]
+            page.links = [.init(text: say("Go to the posts"), url: "/")]
+            return pages.show(page)
+        }
+    }
+
+    func invitation(_ code: String, _ context: RequestContext) -> String {
+        let say = WebPages.language(context)
+        return say("Invitation for one person, valid for a week: \(context.origin.baseURL)/signup?invitation=\(code)")
+    }
+
+    private func change(
+        _ context: RequestContext, _ body: (SignedInUser, Parameters) async throws -> String
+    ) async throws -> Response {
+        try await pages.answer(context, showing: { await accountPage($0, $1, $2) }, body)
+    }
+
+    private func accountPage(
+        _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome = .none
+    ) async -> Response {
+        let (frame, head) = await settings(.account, viewer, outcome)
+        let view = AccountView(
+            frame: frame, settings: head, name: user.name.text, canInvite: user.role >= .moderator)
+        return pages.page(view, template: "password", status: outcome.status)
+    }
+}
+
+struct AccountView: FramedView {
+    var frame: Frame
+    var settings: SettingsHead
+    var name: String
+    let passwordLength = PasswordRules.length.lowerBound
+    var canInvite: Bool
+}

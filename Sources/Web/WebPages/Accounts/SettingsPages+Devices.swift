@@ -1,0 +1,99 @@
+import MicroblogHTTP
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import TupleSpace
+import WebBasics
+
+/// The list of devices on which a user is signed in. A lost phone can be signed out here.
+extension SettingsPages {
+    func addDevices(to routes: inout Routes) {
+        pages.onPage(&routes, SettingsPage.devices.rawValue, needs: .user) { try await devicesPage($1, $2) }
+        routes.on(.post, "/account/sessions/:id/end") { context in
+            try await pages.answer(context, showing: devicesPage) { user, _ in
+                let say = WebPages.language(context)
+                guard let id = UInt64(context.parameter("id")),
+                    try await microblog.sessions.endSession(TupleID(id), of: user)
+                else { return say("That device was signed out already.") }
+                return say("That device is signed out.")
+            }
+        }
+        routes.on(.post, "/account/push") { context in
+            try await pages.answer(context, showing: devicesPage) { user, form in
+                let say = WebPages.language(context)
+                var subscription = try await pages.sessions.push.subscription(
+                    form, of: user, token: "", origin: context.origin.baseURL)
+                (subscription.isStandard, subscription.language) = (true, say.code)
+                try await microblog.notifications.push(subscription, of: user)
+                return say("This device now gets notifications.")
+            }
+        }
+        routes.on(.post, "/account/push/end") { context in
+            try await pages.answer(context, showing: devicesPage) { user, _ in
+                try await microblog.notifications.push(nil, of: user)
+                let say = WebPages.language(context)
+                return say("This device no longer gets notifications.")
+            }
+        }
+        routes.on(.post, SettingsPage.devices.rawValue) { context in
+            try await pages.answer(context, showing: devicesPage) { user, _ in
+                try await microblog.sessions.endSessions(of: user.name, but: user.session)
+                let say = WebPages.language(context)
+                return say("You are signed out everywhere else.")
+            }
+        }
+    }
+
+    private func devicesPage(
+        _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome = .none
+    ) async throws -> Response {
+        let (frame, head) = await settings(.devices, viewer, outcome)
+        let (say, clock) = (viewer.say, microblog.clock)
+        let devices = try await microblog.sessions.sessions(of: user).map { record in
+            let since = clock.time(of: record.id)
+            return DevicesView.Device(
+                id: record.id.description, name: record.title(say), access: record.scopes.summary(say),
+                iso: Timestamp.iso8601(milliseconds: since),
+                since: say.time(since, now: clock.now), isThis: record.digest == user.session.digest)
+        }
+        // The current device comes first.
+        let view = DevicesView(
+            frame: frame, settings: head, devices: devices.filter(\.isThis) + devices.filter { !$0.isThis },
+            hasOthers: devices.count > 1, pushKey: pages.sessions.push.serverKey,
+            endpoint: microblog.notifications.pushSubscription(of: user)?.endpoint)
+        return pages.page(view, template: "devices", status: outcome.status)
+    }
+}
+
+struct DevicesView: FramedView {
+    struct Device: Sendable {
+        var id: String
+        var name: String
+        var access: String
+        var iso: String
+        var since: String
+        var isThis: Bool
+    }
+
+    var frame: Frame
+    var settings: SettingsHead
+    var devices: [Device]
+    var hasOthers: Bool
+    /// The key with which the browser subscribes; nil if this server pushes nothing.
+    var pushKey: String?
+    /// The address to which this session's notifications go, if it has subscribed.
+    var endpoint: String?
+    let pushScript = Asset.pushScript.url
+}
+
+extension SessionRecord {
+    fileprivate func title(_ say: Language) -> String {
+        switch kind {
+        case .browser: BrowserName.title(application, say)
+        case .application: say("App: \(application.prefix(60))")
+        case .key: say("Key for programs: \(application.prefix(60))")
+        }
+    }
+}

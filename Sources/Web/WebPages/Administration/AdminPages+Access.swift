@@ -1,0 +1,71 @@
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import MicroblogHTTP
+
+/// The page where admins choose how much visitors see.
+extension AdminPages {
+    func addAccess(to routes: inout Routes) {
+        let path = AdminPage.access.rawValue
+        pages.onPage(&routes, path, needs: .admin) { await accessPage($1, $2, .none) }
+        routes.on(.post, path) { context in
+            try await pages.answer(context, needs: .admin, showing: accessPage) { user, form in
+                guard let access = SiteAccess(rawValue: form["access"] ?? "") else {
+                    throw APIError.malformed("'access' is one of \(SiteAccess.allCases.map(\.rawValue))")
+                }
+                try await microblog.access.set(access, by: .user(user))
+                let say = WebPages.language(context)
+                return say("Saved")
+            }
+        }
+    }
+
+    private func accessPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
+        let say = viewer.say
+        let view = AccessView(
+            frame: await pages.frame(say("Visitors"), at: AdminPage.access.rawValue, viewer),
+            tabs: adminTabs(.access, viewer), token: viewer.formToken, problem: outcome.problem,
+            options: SiteAccess.allCases.map {
+                .init(value: $0.rawValue, label: $0.label(say), hint: $0.hint(say), isChosen: $0 == viewer.access)
+            })
+        return pages.page(view, template: "access", status: outcome.status)
+    }
+}
+
+struct AccessView: FramedView {
+    struct Option: Sendable {
+        var value: String
+        var label: String
+        var hint: String
+        var isChosen: Bool
+    }
+
+    var frame: Frame
+    var tabs: [PageTab]
+    var token: String
+    var problem: String?
+    var options: [Option]
+}
+
+extension SiteAccess {
+    func label(_ say: Language) -> String {
+        switch self {
+        case .open: say("Open site")
+        case .members: say("Members only by default")
+        case .closed: say("Closed site")
+        }
+    }
+
+    fileprivate func hint(_ say: Language) -> String {
+        switch self {
+        case .open: say("Visitors see profiles and public posts. Authors can limit a post to members.")
+        case .members:
+            say(
+                "New posts are for members, unless their authors choose “Everybody”. Visitors still see profiles and public posts."
+            )
+        case .closed: say("Visitors see only the name, the rules and the sign-in. Federation must be off.")
+        }
+    }
+}

@@ -1,0 +1,83 @@
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import TupleSpace
+import WebBasics
+
+/// The activity log: who did what, and to whom.
+extension AdminPages {
+    private static let recordsPerPage = 50
+    /// The maximum number of records that one page reads to find other records than sign-ins.
+    private static let readRecords = 1_000
+
+    func addActivityLog(to routes: inout Routes) {
+        pages.onPage(&routes, AdminPage.log.rawValue, needs: .admin) { context, viewer, _ in
+            let query = try context.query(allowing: "person", "sign-ins", "before")
+            let say = viewer.say
+            let text = (query["person"] ?? "").drop { $0 == "@" || $0.isWhitespace }
+            let person =
+                text.isEmpty ? nil : microblog.accounts.account(named: AccountName(text))?.name ?? AccountName(text)
+            let withSignIns = query["sign-ins"] == "yes"
+            let before = query["before"].flatMap(UInt64.init).map(TupleID.init)
+            let (records, next) = try await records(of: person, withSignIns: withSignIns, before: before)
+            let wish = "person=\(PercentCoding.encode(person?.text ?? ""))" + (withSignIns ? "&sign-ins=yes" : "")
+            let view = ActivityLogView(
+                frame: await pages.frame(say("Activity log"), at: AdminPage.log.rawValue, viewer),
+                tabs: adminTabs(.log, viewer),
+                person: person?.text ?? "",
+                withSignIns: withSignIns, hasRecords: !records.isEmpty,
+                records: records.map { ActivityLine($0, microblog.clock, say) },
+                olderURL: next.map { "\(AdminPage.log.rawValue)?\(wish)&before=\($0)" })
+            return pages.page(view, template: "adminlog")
+        }
+    }
+
+    /// - Returns: the records, and the id of the last one if the next page continues there.
+    private func records(
+        of person: AccountName?, withSignIns: Bool, before: TupleID?
+    ) async throws -> ([AuditRecord], TupleID?) {
+        var (found, last, count) = ([AuditRecord](), before, 0)
+        let limit = withSignIns ? Self.recordsPerPage : Self.recordsPerPage * 4
+        while found.count < Self.recordsPerPage, count < Self.readRecords {
+            let page =
+                if let person { try await microblog.database.audit(of: person, limit: limit, before: last) } else {
+                    try await microblog.database.audit(limit: limit, before: last)
+                }
+            for record in page {
+                last = record.id
+                guard withSignIns || record.what != "sign-in" else { continue }
+                found.append(record)
+                if found.count == Self.recordsPerPage { return (found, last) }
+            }
+            count += page.count
+            if page.count < limit { return (found, nil) }
+        }
+        return (found, last)
+    }
+}
+
+struct ActivityLogView: FramedView {
+    var frame: Frame
+    var tabs: [PageTab]
+    /// The person whose records are shown, or an empty name for everybody.
+    var person: String
+    var withSignIns: Bool
+    var hasRecords: Bool
+    var records: [ActivityLine]
+    var olderURL: String?
+}
+
+struct ActivityLine: Sendable {
+    var text: String
+    var iso: String
+    var relative: String
+
+    init(_ record: AuditRecord, _ clock: ClusterClock, _ say: Language) {
+        text = ActivityWords.sentence(record, say)
+        let time = clock.time(of: record.id)
+        iso = Timestamp.iso8601(milliseconds: time)
+        relative = say.time(time, now: clock.now)
+    }
+}

@@ -1,0 +1,102 @@
+import Pictures
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import MicroblogHTTP
+import TupleSpace
+
+/// The page where admins choose the site's colour and pictures.
+extension AdminPages {
+    func addAppearance(to routes: inout Routes) {
+        let path = AdminPage.appearance.rawValue
+        pages.onPage(&routes, path, needs: .admin) { await appearancePage($1, $2, .none) }
+        routes.on(.post, path) { context in
+            let (sender, say) = (try await pages.sessions.user(context), WebPages.language(context))
+            let form = try await Parameters.read(
+                context, upTo: GatewayLimits.sentPicturesBytes,
+                uploadsTo: try sender.map { try microblog.pictures.uploads.request(by: $0.name) })
+            return try await pages.answer(context, form, needs: .admin, showing: appearancePage) { user, form in
+                try await saveAppearance(form, by: user, say)
+                return say("Saved. Everybody can see it now.")
+            }
+        }
+    }
+
+    private func saveAppearance(_ form: Parameters, by user: SignedInUser, _ say: Language) async throws {
+        let former = microblog.site.look.theme?.accent
+        var accent = try form["accent"].map { try Colour(parsing: $0) } ?? former
+        // A colour field always has a value, so the usual colour means no choice.
+        if form.flag("remove-accent") || accent == Theme.usualAccent { accent = nil }
+        // All files are read first, so that a refused one changes nothing.
+        var uploads: [SitePicture.Kind: TupleID] = [:]
+        for kind in SitePicture.Kind.allCases {
+            guard let file = form.uploads[kind.rawValue], !file.isEmpty else { continue }
+            do {
+                guard !file.isVideoOrSound else { throw BlogError(.videoOrSound) }
+                uploads[kind] = try await microblog.pictures.upload(file, for: kind.use, as: user, pages.limits).id
+            } catch let error as BlogError {
+                throw BlogError(error.kind, Phrase(verbatim: "\(kind.words(say).label): \(say(error.phrase))"))
+            }
+        }
+        for kind in SitePicture.Kind.allCases {
+            if let upload = uploads[kind] {
+                try await microblog.pictures.setSitePicture(kind, to: upload, by: user)
+            } else if form.flag("remove-\(kind.rawValue)") {
+                try await microblog.site.remove(kind, by: .user(user))
+            }
+        }
+        if accent != former { try await microblog.site.setAccent(accent, by: .user(user)) }
+    }
+
+    private func appearancePage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
+        let (say, look) = (viewer.say, microblog.site.look)
+        let theme = look.theme ?? Theme(accent: Theme.usualAccent)
+        let view = AppearanceView(
+            frame: await pages.frame(say("Appearance"), at: AdminPage.appearance.rawValue, viewer),
+            tabs: adminTabs(.appearance, viewer), token: viewer.formToken, problem: outcome.problem,
+            accent: theme.accent.text,
+            samples: [.init(say("Light"), theme.light), .init(say("Dark"), theme.dark)],
+            pictures: SitePicture.Kind.allCases.map { kind in
+                let (label, hint) = kind.words(say)
+                return .init(name: kind.rawValue, label: label, hint: hint, url: look.pictures[kind]?.smallPath)
+            }, pictureTypes: viewer.pictureTypes)
+        return pages.page(view, template: "appearance", status: outcome.status)
+    }
+}
+
+extension SitePicture.Kind {
+    fileprivate func words(_ say: Language) -> (label: String, hint: String) {
+        switch self {
+        case .logo: (say("Logo"), say("Beside the name on every page. It should suit light and dark backgrounds."))
+        case .icon: (say("Icon"), say("For browser tabs, home screens and apps. A square PNG of 400 pixels is best."))
+        case .cover: (say("Cover"), say("For visitors, shared links and apps. 1500 by 500 pixels is best."))
+        }
+    }
+}
+
+struct AppearanceView: FramedView {
+    /// One theme, drawn in SVG, because the content security policy forbids style attributes.
+    struct Sample: Sendable {
+        var label, paper, fill, ink: String
+
+        init(_ label: String, _ palette: Theme.Palette) {
+            (self.label, paper, fill, ink) = (label, palette.paper.text, palette.accent.text, palette.accentInk.text)
+        }
+    }
+
+    struct Picture: Sendable {
+        var name, label, hint: String
+        var url: String?
+    }
+
+    var frame: Frame
+    var tabs: [PageTab]
+    var token: String
+    var problem: String?
+    var accent: String
+    var samples: [Sample]
+    var pictures: [Picture]
+    var pictureTypes: String
+}

@@ -1,0 +1,103 @@
+import ClusterStatus
+import Federation
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import MicroblogHTTP
+import TupleSpace
+
+/// The page where admins turn federation on and off, block instances, and see which instances are unreachable.
+extension AdminPages {
+    func addFederation(to routes: inout Routes) {
+        let path = AdminPage.federation.rawValue
+        pages.onPage(&routes, path, needs: .admin) { context, viewer, _ in
+            try await federationPage(try context.query(allowing: "q", "after", "rule"), viewer, .none)
+        }
+        func on(
+            _ name: String, _ change: @escaping @Sendable (SignedInUser, Parameters, Language) async throws -> String
+        ) {
+            routes.on(.post, "\(path)/\(name)") { context in
+                try await pages.answer(context, needs: .admin, showing: federationPage) { user, form in
+                    try await change(user, form, WebPages.language(context))
+                }
+            }
+        }
+        on("on") { user, form, say in
+            let members = await pages.cluster.snapshot().members.map(\.name)
+            // Only the first form has this choice.
+            try await microblog.federationAdmin.turnOn(
+                by: user, among: members, isOnlyForAllowed: form["allowed"].map { $0 == "yes" },
+                accountDomain: form["domain"].flatMap { $0.trimmed.isEmpty ? nil : $0.trimmed })
+            return say("Federation is on. Other instances can find local users within a minute.")
+        }
+        on("off") { user, _, say in
+            try await microblog.federationAdmin.turnOff(by: user)
+            return say("Federation is off. The instances of your followers are being notified.")
+        }
+        on("settings") { user, form, say in
+            try await microblog.federationAdmin.changeSetting(by: .user(user)) { setting in
+                setting.isOnlyForAllowed = form["allowed"] == "yes"
+                setting.needsSignatures = form["signatures"] == "yes"
+                setting.publishesRules = form["published"] == "yes"
+            }
+            return say("Saved")
+        }
+        on("try") { user, form, say in
+            try await microblog.federationAdmin.tryNow(form["host"] ?? "", by: .user(user))
+            return say("The instance is being tried again. It stays on this list until it responds.")
+        }
+        routes.on(.post, "\(path)/block") { context in
+            try await pages.answer(context, needs: .admin, showing: federationPage) { user, form in
+                let viewer = try await pages.viewer(context, sending: form)
+                let (host, say) = (form["host"] ?? "", viewer.say)
+                if let question = try await question(before: form, viewer, user) {
+                    throw ResponseInstead(pages.show(question))
+                }
+                let rule = try await microblog.federationAdmin.change(host, Self.change(form), by: .user(user)).rule
+                return rule.kind == .block
+                    ? say("Blocked. Everything from there is hidden, and will be deleted in 30 days.")
+                    : say("The rule for \(rule.host) is saved.")
+            }
+        }
+        on("unblock") { user, form, say in
+            let host = form["host"] ?? ""
+            try await microblog.federationAdmin.removeRule(for: host, by: user)
+            return say("There is no rule for \(String(host.prefix(255))) any more.")
+        }
+        on("import/apply") { user, form, say in
+            try await microblog.federationAdmin.applyImport(form["id"] ?? "", by: .user(user))
+            return say("The rules are in force.")
+        }
+        addRuleLists(to: &routes)
+    }
+
+    private func federationPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response
+    {
+        try await federationPage([:], viewer, outcome)
+    }
+
+    /// - Parameter query: `q` is a text that the admin looks for among the rules, `after` the last instance on the page
+    ///   before, and `rule` the one to change.
+    private func federationPage(
+        _ query: [String: String], _ viewer: Viewer, _ outcome: FormOutcome
+    ) async throws -> Response {
+        let (say, service, sought) = (viewer.say, microblog.federationAdmin, String((query["q"] ?? "").prefix(255)))
+        let overview = try await service.overview(among: await pages.cluster.snapshot().members.map(\.name))
+        let list = service.rules(like: sought, after: query["after"] ?? "", limit: Self.rulesPerPage)
+        var edited: HostRule?
+        if let host = query["rule"] { edited = try await service.rule(for: host)?.rule }
+        var view = FederationView(
+            frame: await pages.frame(say("Federation"), at: AdminPage.federation.rawValue, viewer),
+            tabs: adminTabs(.federation, viewer), token: viewer.formToken, problem: outcome.problem,
+            overview, list, like: sought, edited: edited, now: microblog.clock.now, say)
+        let holders = service.quotaHolders.map { "\($0.name) (\(say.number(($0.bytes + 999) / 1_000)) kB)" }
+        view.holders = holders.isEmpty ? nil : holders.joined(separator: ", ")
+        return pages.page(view, template: "federation", status: outcome.status)
+    }
+
+    private static let rulesPerPage = 50
+
+    // MARK: - Remote users on other pages
+}

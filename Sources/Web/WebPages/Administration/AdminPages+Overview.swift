@@ -1,0 +1,124 @@
+import ClusterStatus
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import TupleSpace
+import WebBasics
+
+/// The first page for admins: the steps that a new site still needs, and the current state.
+extension AdminPages {
+    func addOverview(to routes: inout Routes) {
+        routes.on(.get, "/admin") { context in
+            let query = try context.query(allowing: "q")
+            // Earlier versions searched for people at this address.
+            if let text = query["q"] { return .redirect("/admin/people?q=\(PercentCoding.encode(text))") }
+            let (viewer, user) = try await pages.signedIn(context, needs: .admin)
+            return try await overviewPage(viewer, user, .none)
+        }
+        routes.on(.post, "/admin/steps/:step/skip") { context in
+            try await pages.answer(context, needs: .admin, showing: overviewPage) { user, _ in
+                guard let step = FirstStep(rawValue: context.parameter("step")) else {
+                    throw APIError(.notFound, "not-found", "there is no such step")
+                }
+                try await microblog.site.skip(step, by: user)
+                let say = WebPages.language(context)
+                return say("Skipped. You can still do it later.")
+            }
+        }
+    }
+
+    func adminTabs(_ page: AdminPage, _ viewer: Viewer) -> [PageTab] {
+        AdminPage.tabs(
+            page, viewer, reports: viewer.user.map(microblog.moderation.openReports) ?? 0,
+            held: microblog.spam.heldCount)
+    }
+
+    func overviewPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response {
+        let (say, now) = (viewer.say, microblog.clock.now)
+        let (status, backup) = (await pages.cluster.snapshot(), try await microblog.backups.last())
+        let accounts = microblog.site.counts(now: now).accounts
+        let age = BackupAge(backup, try await microblog.backups.plan(), now: now)
+        let last = try await microblog.site.lostBackup() == nil ? age.label(say) : say("The last backup is gone")
+        let undone = try await microblog.restoring.undoneActions().count
+        let (reports, rule) = (microblog.moderation.openReports(for: user), try await microblog.accounts.signUpRule())
+        let missing = status.members.filter { !$0.isReachable }.map(\.name)
+        let servers =
+            if !missing.isEmpty {
+                say("No answer from \(say.list(missing))")
+            } else {
+                status.pictureStoreProblem?.heading(say) ?? say("All \(status.members.count) answer")
+            }
+        let storage = StorageRoom(microblog.pictures.pictureRoom, status, say)
+        var lines: [OverviewView.Line] = [
+            .init(AdminPage.reports.rawValue, say("Reports"), say("\(reports) open"), isWarning: reports > 0),
+            .init(AdminPage.people.rawValue, say("People"), say.number(accounts)),
+            .init(AdminPage.invitations.rawValue, say("Sign-ups"), rule.label(say)),
+            .init(
+                "/cluster", say("Servers"), servers,
+                isWarning: !missing.isEmpty || status.pictureStoreProblem != nil),
+            .init(AdminPage.storage.rawValue, say("Storage"), storage.text, isWarning: storage.isLow),
+            .init(AdminPage.backups.rawValue, say("Last backup"), last, isWarning: age.isOld),
+        ]
+        lines.insert(contentsOf: try await mailWarnings(say), at: 0)
+        if undone > 0 {
+            let path = AdminPage.backups.rawValue + "#undone"
+            lines.insert(.init(path, say("What the restore undid"), say.number(undone), isWarning: true), at: 0)
+        }
+        lines.insert(contentsOf: try await pages.spamPages.spamWarnings(say), at: 0)
+        let interruption = await microblog.federation.interruption()
+        if let interruption {
+            let state = interruption == .copy ? say("Paused") : say("Interrupted")
+            lines.insert(.init(AdminPage.federation.rawValue, say("Federation"), state, isWarning: true), at: 0)
+        }
+        let view = OverviewView(
+            frame: await pages.frame(say("Administration"), at: "/admin", viewer), tabs: adminTabs(.overview, viewer),
+            token: viewer.formToken, problem: outcome.problem,
+            interruption: interruption.map { say(FederationAdmin.sentence(for: $0)) },
+            guide: try await pages.guide(user, say), lines: lines)
+        return pages.page(view, template: "admin", status: outcome.status)
+    }
+}
+
+struct OverviewView: FramedView {
+    struct Line: Sendable {
+        var url: String
+        var name: String
+        var value: String
+        var isWarning: Bool
+
+        init(_ url: String, _ name: String, _ value: String, isWarning: Bool = false) {
+            (self.url, self.name, self.value, self.isWarning) = (url, name, value, isWarning)
+        }
+    }
+
+    var frame: Frame
+    var tabs: [PageTab]
+    var token: String
+    var problem: String?
+    /// Why this server does not federate although federation is on.
+    var interruption: String?
+    var guide: GuideView?
+    var lines: [Line]
+}
+
+extension SignUpRule {
+    func label(_ say: Language) -> String {
+        switch self {
+        case .open: say("Anyone")
+        case .approval: say("Anyone, after approval")
+        case .invitation: say("By invitation")
+        case .closed: say("Nobody")
+        }
+    }
+}
+
+extension Language {
+    /// Joins names as in `a, b and c`.
+    func list(_ names: [String]) -> String {
+        guard let last = names.last, names.count > 1 else { return names.first ?? "" }
+        let (say, others) = (self, names.dropLast().joined(separator: ", "))
+        return say("\(others) and \(last)")
+    }
+}

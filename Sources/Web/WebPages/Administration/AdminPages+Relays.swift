@@ -1,0 +1,56 @@
+import Federation
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import MicroblogHTTP
+
+/// The page where admins subscribe to relays.
+extension AdminPages {
+    func addRelays(to routes: inout Routes) {
+        let path = AdminPage.relays.rawValue
+        pages.onPage(&routes, path, needs: .admin) { await relaysPage($1, $2, .none) }
+        routes.on(.post, path) { context in
+            try await pages.answer(context, needs: .admin, showing: relaysPage) { user, form in
+                try await microblog.federationAdmin.subscribe(toRelay: form["address"] ?? "", by: user)
+                let say = WebPages.language(context)
+                return say("Saved")
+            }
+        }
+        routes.on(.post, "\(path)/remove") { context in
+            try await pages.answer(context, needs: .admin, showing: relaysPage) { user, form in
+                try await microblog.federationAdmin.unsubscribe(fromRelayAt: form["host"] ?? "", by: user)
+                let say = WebPages.language(context)
+                return say("Saved")
+            }
+        }
+    }
+
+    private func relaysPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
+        let say = viewer.say
+        let states: [Relay.State: String] = [
+            .pending: say("Requested"), .accepted: say("Subscribed"), .rejected: say("The relay has refused"),
+        ]
+        let view = RelaysView(
+            frame: await pages.frame(say("Relays"), at: AdminPage.relays.rawValue, viewer),
+            tabs: adminTabs(.relays, viewer),
+            token: viewer.formToken,
+            problem: outcome.problem,
+            relays: microblog.federationAdmin.relays.map { .init(host: $0.host, state: states[$0.state] ?? "") })
+        return pages.page(view, template: "relays", status: outcome.status)
+    }
+}
+
+struct RelaysView: FramedView {
+    struct Row: Sendable {
+        var host: String
+        var state: String
+    }
+
+    var frame: Frame
+    var tabs: [PageTab]
+    var token: String
+    var problem: String?
+    var relays: [Row]
+}

@@ -1,0 +1,81 @@
+import HTTPServer
+import MicroblogHTTP
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+
+/// The page where admins describe the site.
+extension AdminPages {
+    func addSite(to routes: inout Routes) {
+        pages.onPage(&routes, "/admin/site", needs: .admin) { await sitePage($1, $2, .none) }
+        routes.on(.post, "/admin/site") { context in
+            // A character of the long texts can take nine bytes or more in a form.
+            let form = try await Parameters.read(context, upTo: 4 * GatewayLimits.formBytes)
+            return try await pages.answer(context, form, needs: .admin, showing: sitePage) { user, form in
+                var site = Self.site(form)
+                site.postLength = form["length"].map { Int($0.trimmed) ?? 0 } ?? microblog.site.current.postLength
+                try await microblog.site.setSite(site, privacy: form["privacy"], by: user)
+                // Forms of earlier versions have no such field.
+                let previews = form["previews"].map { $0 == "on" } ?? microblog.previews.isOn
+                if previews != microblog.previews.isOn { try await microblog.previews.turn(on: previews, by: user) }
+                let say = WebPages.language(context)
+                let saved = say("Saved. Everybody can see it now.")
+                return microblog.site.current.isContactForVisitors ? saved : "\(saved) \(Self.contactAdvice(say))"
+            }
+        }
+    }
+
+    private static func site(_ form: Parameters) -> Site {
+        var site = Site()
+        site.name = form["name"] ?? ""
+        site.description = form["description"] ?? ""
+        site.about = form["about"] ?? ""
+        site.contact = form["contact"] ?? ""
+        site.rules = (form["rules"] ?? "").split(whereSeparator: \.isNewline).map(String.init)
+        return site
+    }
+
+    private static func contactAdvice(_ say: Language) -> String {
+        say(
+            "People who have forgotten their password can’t sign in and write to an @name. Add a phone number, e-mail address or web address as contact."
+        )
+    }
+
+    private func sitePage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
+        let (site, say, isOn) = (microblog.site.current, viewer.say, microblog.previews.isOn)
+        let view = SiteView(
+            frame: await pages.frame(say("About this place"), at: "/admin/site", viewer),
+            tabs: adminTabs(.site, viewer),
+            token: viewer.formToken, problem: outcome.problem, site: site, privacy: microblog.site.privacy?.text ?? "",
+            rules: site.rules.joined(separator: "\n"),
+            contactAdvice: site.isContactForVisitors ? nil : Self.contactAdvice(say),
+            previews: [
+                Choice(value: "on", label: say("Show them"), isChosen: isOn),
+                Choice(value: "off", label: say("Do not show them"), isChosen: !isOn),
+            ], noPreviews: microblog.database.sendsRequests ? nil : say(BlogError.builtWithoutTLS))
+        return pages.page(view, template: "site", status: outcome.status)
+    }
+}
+
+struct SiteView: FramedView {
+    var frame: Frame
+    var tabs: [PageTab]
+    var token: String
+    var problem: String?
+    var site: Site
+    var privacy: String
+    /// The rules, one on each line.
+    var rules: String
+    /// Advice for the admin if people who are signed out cannot use the contact.
+    var contactAdvice: String?
+    /// Whether posts show previews of links.
+    var previews: [Choice]
+    /// The reason why the admin cannot turn previews on, or nil.
+    var noPreviews: String?
+    let nameLimit = Site.nameLength
+    let descriptionLimit = Site.descriptionLength
+    let contactLimit = Site.contactLength
+    let leastLength = Site.postLengths.lowerBound
+    let greatestLength = Site.postLengths.upperBound
+}

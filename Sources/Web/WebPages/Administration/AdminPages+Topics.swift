@@ -1,0 +1,72 @@
+import HTTPServer
+import MicroblogHTTP
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+
+/// Topics with limited access: who can read them, and who can post there.
+extension AdminPages {
+    private static let shownTopics = 100
+
+    func addAdminTopics(to routes: inout Routes) {
+        pages.onPage(&routes, AdminPage.topics.rawValue, needs: .admin) { try await topicsPage($1, $2, .none) }
+        routes.on(.post, AdminPage.topics.rawValue) { context in
+            try await pages.answer(context, needs: .admin, showing: topicsPage) { user, form in
+                let topic = form["topic"] ?? ""
+                var rights = TopicRights()
+                (rights.isRestricted, rights.posters) = TopicRightsForm.read(
+                    form["posting"], form["posters"], shown: form["posters-shown"])
+                (rights.isPrivate, rights.readers) = TopicRightsForm.read(
+                    form["reading"], form["readers"], shown: form["readers-shown"])
+                let name = try await microblog.site.setRights(rights, of: topic, by: user)
+                return TopicRightsForm.sentence(
+                    name, try await microblog.site.rights(of: name), WebPages.language(context))
+            }
+        }
+    }
+
+    private func topicsPage(
+        _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome
+    ) async throws -> Response {
+        var topics: [AdminTopicsView.Topic] = []
+        for name in try await microblog.site.topicsForSome().prefix(Self.shownTopics) {
+            topics.append(.init(name, try await microblog.site.rights(of: name), viewer.say))
+        }
+        let view = AdminTopicsView(
+            frame: await pages.frame(viewer.say("Topics"), at: AdminPage.topics.rawValue, viewer),
+            tabs: adminTabs(.topics, viewer),
+            token: viewer.formToken,
+            problem: outcome.problem, topics: topics, newTopic: .init("", .init(), viewer.say))
+        return pages.page(view, template: "admintopics", status: outcome.status)
+    }
+}
+
+struct AdminTopicsView: FramedView {
+    struct Topic: Sendable {
+        var name: String
+        /// Whether this is the form for a topic that has no rights yet.
+        var isNew: Bool
+        var isRestricted: Bool
+        var isPrivate: Bool
+        var posters: String
+        var readers: String
+        /// A sentence that says who can read the topic and who can post there.
+        var sentence: String
+
+        init(_ name: String, _ rights: TopicRights, _ say: Language) {
+            (self.name, isNew) = (name, name.isEmpty)
+            (isRestricted, isPrivate) = (rights.isRestricted, rights.isPrivate)
+            posters = rights.posters.map(\.text).joined(separator: " ")
+            readers = rights.readers.map(\.text).joined(separator: " ")
+            sentence = TopicRightsForm.sentence(name, rights, say)
+        }
+    }
+
+    var frame: Frame
+    var tabs: [PageTab]
+    var token: String
+    var problem: String?
+    var topics: [Topic]
+    var newTopic: Topic
+}

@@ -1,0 +1,70 @@
+import ClusterStatus
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import MicroblogHTTP
+import TupleSpace
+
+/// The pages that show errors.
+extension WebPages {
+    /// Returns a signed-out viewer if the cluster cannot say who it is, because these pages must work even then.
+    func anyViewer(_ context: RequestContext) async -> Viewer {
+        (try? await viewer(context)) ?? Viewer(hasAccounts: false, say: Self.language(context))
+    }
+
+    package func errorPage(_ error: APIError, _ context: RequestContext) async -> Response {
+        let request = context.request
+        if error.status == .methodNotAllowed, request.method == .get,
+            request.headers[.accept]?.contains("text/html") == true
+        {
+            return .redirect(Self.page(ofForm: request.uri.path))
+        }
+        let (status, viewer) = (await cluster.snapshot(), await anyViewer(context))
+        let (heading, paragraphs) = Self.words(error, status, viewer.say)
+        let view = ErrorView(
+            frame: await frame(heading, at: "/", viewer), status: error.status.code, heading: heading,
+            paragraphs: paragraphs)
+        return page(view, template: "error", status: error.status)
+    }
+
+    static func words(_ error: APIError, _ status: ClusterStatus, _ say: Language) -> (String, [String]) {
+        let message = error.phrase.map { say($0.sentence) } ?? error.message.sentence
+        switch error.status {
+        case .notFound:
+            return (say("There is nothing here"), [say("The link may be wrong, or what was here has been deleted.")])
+        case .serviceUnavailable where status.leader == nil || error.code == "no-leader":
+            let voters = status.voters
+            let (reachable, needed) = (voters.count(where: \.isReachable), voters.count / 2 + 1)
+            return (
+                say("Too few servers answer"),
+                [
+                    say(
+                        "This server can reach \(reachable) of \(voters.count) servers, and \(needed) are needed to change anything."
+                    ),
+                    say("Nothing that was posted is lost. Try again in a moment."),
+                ]
+            )
+        case .serviceUnavailable where error.code == "out-of-order":
+            return (say("That did not work"), [message])
+        case .serviceUnavailable:
+            return (say("Too busy right now"), [message, say("Please try again in a moment.")])
+        case .gatewayTimeout:
+            return (say("No answer in time"), [message])
+        case .tooManyRequests where error.phrase == nil:
+            return (say("That did not work"), [say.waiting(error)])
+        case .internalServerError:
+            return (say("Something went wrong here"), [message])
+        default:
+            return (say("That did not work"), [message])
+        }
+    }
+}
+
+struct ErrorView: FramedView {
+    var frame: Frame
+    var status: Int
+    var heading: String
+    var paragraphs: [String]
+}

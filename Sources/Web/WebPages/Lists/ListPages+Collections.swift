@@ -1,0 +1,146 @@
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import MicroblogHTTP
+import TupleSpace
+
+/// Collections: people whom a user recommends to others.
+extension ListPages {
+    func addCollections(to routes: inout Routes) {
+        pages.onPage(&routes, "/collections", needs: .user) { await collectionsPage($1, $2, .none) }
+        routes.on(.post, "/collections") { context in
+            try await pages.reply(to: context, showing: { await collectionsPage($0, $1, $2) }) { user, form in
+                var wish = PeopleCollection(name: "").changed(by: form)
+                wish.language = microblog.accounts.preferences(of: user.name).language
+                let twin = microblog.relationships.collections(of: user.name, for: user.name).map(\.collection)
+                    .first { $0.name == wish.name && isJustMade($0.id) }
+                let id =
+                    if let twin { twin.id } else {
+                        try await microblog.relationships.add(wish, with: [], as: user)
+                    }
+                let say = WebPages.language(context)
+                return FlashMessage(
+                    say("The collection is ready. Now add people to it."),
+                    address: "\(Self.path(ofCollection: id))/edit")
+            }
+        }
+        addCollectionPage(to: &routes)
+        addCollectionEditing(to: &routes)
+    }
+
+    static func path(ofCollection id: TupleID) -> String { "/collections/\(id)" }
+
+    /// The two kinds of lists of people, as tabs.
+    static func tabsOfLists(_ current: String, _ say: Language) -> [PageTab] {
+        [("/lists", say("Lists")), ("/collections", say("Collections"))].map {
+            PageTab(url: $0.0, label: $0.1, isCurrent: $0.0 == current)
+        }
+    }
+
+    /// Whether a record was made a moment ago. Without JavaScript, a double click sends a form twice, and must not make two records.
+    func isJustMade(_ id: TupleID) -> Bool { microblog.clock.now < microblog.clock.time(of: id) + 10_000 }
+
+    private func collectionsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async -> Response {
+        let say = viewer.say
+        let own = microblog.relationships.collections(of: user.name, for: user.name)
+        let others = microblog.relationships.collections(with: user).filter { $0.owner.name != user.name }
+        let view = CollectionsView(
+            frame: await pages.frame(say("Collections"), at: "/collections", viewer), heading: say("Collections"),
+            tabs: Self.tabsOfLists("/collections", say), token: viewer.formToken, problem: outcome.problem,
+            emptyText: own.isEmpty
+                ? say(
+                    "No collections yet. A collection recommends people to others, who can follow all of them at once.")
+                : nil,
+            collections: own.map { .init($0, isOwn: true, say) }, others: others.map { .init($0, isOwn: false, say) },
+            othersHeading: others.isEmpty ? nil : say("Collections that include you"),
+            fields: CollectionFields(PeopleCollection(name: "")))
+        return pages.page(view, template: "collections", status: outcome.status)
+    }
+
+    func collectionsOfPerson(_ context: RequestContext) async throws -> Response {
+        _ = try context.query()
+        let (viewer, account) = (try await pages.viewer(context), try pages.somebody(context))
+        let (say, name) = (viewer.say, account.displayName ?? account.handle.text)
+        let person = PagePath.person(account.name) ?? PagePath.id(ofPerson: account.name)
+        let found = microblog.relationships.collections(of: account.name, for: viewer.user?.name)
+        let heading = say("Collections by \(name)")
+        var frame = await pages.frame(heading, at: "\(person)/collections", viewer)
+        frame.isUnlisted = !microblog.accounts.preferences(of: account.name).isIndexable
+        let view = CollectionsView(
+            frame: frame, heading: heading, personURL: person,
+            emptyText: found.isEmpty ? say("Nothing here yet.") : nil,
+            collections: found.map { .init($0, isOwn: viewer.user?.name == account.name, say) })
+        return pages.page(view, template: "collections")
+    }
+}
+
+extension PeopleCollection {
+    /// Fields that are missing leave the collection as it is.
+    func changed(by form: Parameters) -> PeopleCollection {
+        var new = self
+        if let title = form["title"] { new.name = title.trimmed }
+        if let description = form["description"] { new.description = description.trimmed }
+        if let topic = form["topic"] { new.topic = topic.trimmed.isEmpty ? nil : PostRules.plain(topic: topic.trimmed) }
+        if form["sensitive"] != nil { new.isSensitive = form.flag("sensitive") }
+        if form["discoverable"] != nil { new.isDiscoverable = form.flag("discoverable") }
+        return new
+    }
+}
+
+/// The settings of a collection, as fields of a form.
+struct CollectionFields: Sendable {
+    var title: String
+    var description: String
+    var topic: String
+    var isSensitive: Bool
+    var isDiscoverable: Bool
+    let titleLimit = PeopleCollection.nameLength
+    let descriptionLimit = PeopleCollection.descriptionLength
+
+    init(_ collection: PeopleCollection) {
+        (title, description, topic) = (collection.name, collection.description, collection.topic ?? "")
+        (isSensitive, isDiscoverable) = (collection.isSensitive, collection.isDiscoverable)
+    }
+}
+
+/// A list of collections. On the page of the user's own, there is also the form for a new one.
+struct CollectionsView: FramedView {
+    struct Entry: Sendable {
+        var title: String
+        var language: String?
+        var url: String
+        /// Nil if there is none, or if the collection is sensitive.
+        var description: String?
+        /// The owner, for the collections of others.
+        var by: String?
+        var people: String
+        var editURL: String?
+
+        init(_ shown: ShownCollection, isOwn: Bool, _ say: Language) {
+            let collection = shown.collection
+            (title, language) = (collection.name, collection.language)
+            url = ListPages.path(ofCollection: collection.id)
+            description = collection.isSensitive || collection.description.isEmpty ? nil : collection.description
+            by = isOwn ? nil : "@\(shown.owner.name)"
+            people = say("\(shown.people.count) people")
+            editURL = isOwn ? "\(url)/edit" : nil
+        }
+    }
+
+    var frame: Frame
+    var heading: String
+    /// The profile of the person whose collections these are; nil on the user's own page.
+    var personURL: String?
+    var tabs: [PageTab] = []
+    var token = ""
+    var problem: String?
+    var emptyText: String?
+    var collections: [Entry]
+    /// Collections of others that contain the user.
+    var others: [Entry] = []
+    var othersHeading: String?
+    /// The form for a new collection.
+    var fields: CollectionFields?
+}

@@ -1,0 +1,117 @@
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import MicroblogHTTP
+import SMTP
+import WebBasics
+
+/// The page where admins set the mail server, test it, and see the mails that were not sent.
+extension AdminPages {
+    func addMail(to routes: inout Routes) {
+        let (path, mail) = (AdminPage.mail.rawValue, microblog.mail)
+        pages.onPage(&routes, path, needs: .admin) { try await mailServerPage($1, $2, .none) }
+        onMailServerForm(&routes, path) { admin, form, say in
+            try await mail.set(Self.mailSettings(form), by: admin)
+            return say("Saved. Now send a test mail.")
+        }
+        onMailServerForm(&routes, "\(path)/test") { admin, form, say in
+            try await mail.sendTest(to: form["address"] ?? "", in: say, by: admin)
+            return say("The mail server has accepted the test mail.")
+        }
+        onMailServerForm(&routes, "\(path)/clear") { admin, _, say in
+            try await mail.clearFailures(by: admin)
+            return say("Saved")
+        }
+        onMailServerForm(&routes, "\(path)/off") { admin, _, say in
+            try await mail.turnOff(by: admin)
+            return say("This site sends no e-mail.")
+        }
+    }
+
+    private func onMailServerForm(
+        _ routes: inout Routes, _ path: String,
+        _ body: @escaping @Sendable (Administrator, Parameters, Language) async throws -> String
+    ) {
+        routes.on(.post, path) { context in
+            try await pages.answer(context, needs: .admin, showing: mailServerPage) {
+                try await body(.user($0), $1, WebPages.language(context))
+            }
+        }
+    }
+
+    private static func mailSettings(_ form: Parameters) -> MailSettings {
+        func text(_ name: String) -> String { (form[name] ?? "").trimmed }
+        var settings = MailSettings()
+        settings.sender = text("sender")
+        settings.server.host = text("host")
+        settings.server.security = SMTPServer.Security(rawValue: text("security")) ?? .startTLS
+        settings.server.port = text("port").isEmpty ? settings.server.security.usualPort : Int(text("port")) ?? 0
+        settings.server.user = text("login")
+        settings.server.password = form["password"] ?? ""
+        settings.server.authority = text("authority")
+        return settings
+    }
+
+    /// The warning on the admins' first page, if mails have failed.
+    func mailWarnings(_ say: Language) async throws -> [OverviewView.Line] {
+        let overview = try await microblog.mail.overview()
+        let count = (overview.waiting + overview.failed).count { $0.problem != nil }
+        return count == 0
+            ? [] : [.init(AdminPage.mail.rawValue, say("Unsent mails"), say.number(count), isWarning: true)]
+    }
+
+    private func mailServerPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response
+    {
+        let (say, overview) = (viewer.say, try await microblog.mail.overview())
+        let server = overview.settings?.server ?? SMTPServer()
+        let securities: [(SMTPServer.Security, String)] = [
+            (.startTLS, "STARTTLS"), (.implicitTLS, "TLS"), (.unencrypted, say("No encryption")),
+        ]
+        func row(_ mail: QueuedMail, _ state: String) -> MailServerView.Row {
+            .init(
+                name: mail.name.text, subject: mail.subject, state: state,
+                time: Timestamp.readable(milliseconds: mail.time),
+                reason: mail.problem.map { say($0.phrase) })
+        }
+        let rows =
+            overview.failed.map { row($0, say("Given up")) }
+            + overview.waiting.prefix(BlogLimits.failedMails).map { row($0, say("In the queue")) }
+        let view = MailServerView(
+            frame: await pages.frame(say("E-mail"), at: AdminPage.mail.rawValue, viewer),
+            tabs: adminTabs(.mail, viewer),
+            token: viewer.formToken, problem: outcome.problem, isOn: overview.settings != nil, host: server.host,
+            port: server.port == server.security.usualPort ? "" : String(server.port),
+            securities: securities.map { Choice(value: $0.0.rawValue, label: $0.1, isChosen: $0.0 == server.security) },
+            login: server.user, hasPassword: !server.user.isEmpty, sender: overview.settings?.sender ?? "",
+            authority: server.authority, mails: rows, hasMails: !rows.isEmpty, hasFailures: !overview.failed.isEmpty)
+        return pages.page(view, template: "mailserver", status: outcome.status)
+    }
+}
+
+struct MailServerView: FramedView {
+    struct Row: Sendable {
+        var name: String
+        var subject: String
+        var state: String
+        var time: String
+        var reason: String?
+    }
+
+    var frame: Frame
+    var tabs: [PageTab]
+    var token: String
+    var problem: String?
+    var isOn: Bool
+    var host: String
+    var port: String
+    var securities: [Choice]
+    var login: String
+    var hasPassword: Bool
+    var sender: String
+    var authority: String
+    var mails: [Row]
+    var hasMails: Bool
+    var hasFailures: Bool
+}

@@ -1,0 +1,197 @@
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import MicroblogHTTP
+import TupleSpace
+import WebBasics
+
+/// The settings page on which users add and remove their second factors.
+extension SettingsPages {
+    private static let security = SettingsPage.security.rawValue
+    private var enrolment: FactorEnrolment { microblog.sessions.enrolment }
+
+    /// A submitted form of these pages.
+    private struct Change: Sendable {
+        var context: RequestContext
+        var form: Parameters
+        var viewer: Viewer
+        var user: SignedInUser
+
+        var password: String { form["password"] ?? "" }
+        var ticket: String { form["ticket"] ?? "" }
+    }
+
+    func addSecurity(to routes: inout Routes) {
+        pages.onPage(&routes, Self.security, needs: .user) { try await securityPage($0, $1, $2) }
+        afterPassword(&routes, "passkey", heading: { say in say("Add a passkey") }) { change in
+            pages.show(
+                try await passkeyPage(
+                    change, ticket: try await enrolment.begin(for: change.user, password: change.password)))
+        }
+        afterPassword(&routes, "app", heading: { say in say("Add an authenticator app") }) { change in
+            try await appPage(change, ticket: try await enrolment.begin(for: change.user, password: change.password))
+        }
+        afterPassword(&routes, "codes", heading: { say in say("Replace your recovery codes") }) { change in
+            try await saved(
+                change, codes: try await enrolment.renewRecoveryCodes(of: change.user, password: change.password))
+        }
+        afterPassword(&routes, "remove", heading: { say in say("Remove a second factor") }) { change in
+            try await enrolment.remove(
+                change.form["id"].map { .passkey(id: $0) } ?? .app, of: change.user, password: change.password)
+            return try await saved(change)
+        }
+        onChange(&routes, "passkey/add") { change in
+            let response = try PasskeyResponse(
+                change.form["passkey"] ?? "", to: .registration, at: RelyingParty(change.context))
+            let codes = try await enrolment.addPasskey(
+                response, label: change.form["label"] ?? "", for: change.user, ticket: change.ticket)
+            return try await saved(change, codes: codes)
+        }
+        onChange(&routes, "app/add") { change in
+            do {
+                let codes = try await enrolment.addApp(
+                    for: change.user, ticket: change.ticket, code: change.form["code"] ?? "")
+                return try await saved(change, codes: codes)
+            } catch let problem as BlogError where problem.kind == .invalid {
+                return try await appPage(change, ticket: change.ticket, .problem(change.viewer.say(problem)))
+            }
+        }
+    }
+
+    /// Adds the route of a form. The settings page shows its problems.
+    private func onChange(
+        _ routes: inout Routes, _ name: String, _ body: @escaping @Sendable (Change) async throws -> Response
+    ) {
+        routes.on(.post, "\(Self.security)/\(name)") { context in
+            let (form, viewer, user) = try await pages.submitted(context)
+            var change = Change(context: context, form: form, viewer: viewer, user: user)
+            // A refused code must not be filled in again.
+            change.viewer.sent = nil
+            do { return SignInPages.uncached(try await body(change)) } catch let problem as BlogError
+                where problem.kind != .signedOut
+            {
+                return try await securityPage(context, viewer, user, .problem(viewer.say(problem)))
+            }
+        }
+    }
+
+    /// Adds the route of a button that first asks for the password. The body must check it.
+    private func afterPassword(
+        _ routes: inout Routes, _ name: String, heading: @escaping @Sendable (Language) -> String,
+        _ body: @escaping @Sendable (Change) async throws -> Response
+    ) {
+        onChange(&routes, name) { change in
+            let say = change.viewer.say
+            var page = await pages.form(
+                heading(say), change.viewer, action: change.context.path, button: say("Continue"),
+                fields: [ModerationPages.password(say)],
+                hidden: change.form["id"].map { [("id", $0)] } ?? [])
+            (page.frame.path, page.links) = (Self.security, [.init(text: say("Cancel"), url: Self.security)])
+            guard change.form["password"] != nil else { return pages.show(page) }
+            do { return try await pages.asked(change.user, change.context) { try await body(change) } } catch {
+                return try pages.again(page, error)
+            }
+        }
+    }
+
+    /// Shows new recovery codes, or returns to the settings page if there are none.
+    private func saved(_ change: Change, codes: [String] = []) async throws -> Response {
+        let viewer = try await pages.viewer(change.context)
+        let say = viewer.say
+        guard !codes.isEmpty else {
+            return try await pages.send(
+                FlashMessage(say("Saved")), with: .redirect(Self.security), to: change.user, change.context)
+        }
+        let file = (["\(change.user.name), \(change.context.origin.baseURL)"] + codes + [""]).joined(separator: "\n")
+        let view = RecoveryCodesView(
+            frame: await pages.frame(say("Recovery codes"), at: Self.security, viewer), codes: codes,
+            file: PercentCoding.encode(file))
+        return pages.page(view, template: "recoverycodes")
+    }
+
+    private func passkeyPage(_ change: Change, ticket: String) async throws -> FormPage {
+        let say = change.viewer.say
+        let factors = try await microblog.sessions.secondFactors.factors(of: change.user.name)
+        try FactorEnrolment.checkRoomForPasskey(in: factors)
+        var page = await pages.form(
+            say("Add a passkey"), change.viewer, action: Self.security, button: nil, hidden: [("ticket", ticket)])
+        page.passkey = PasskeyForm(
+            action: "\(Self.security)/passkey/add", button: say("Create passkey"),
+            options: RelyingParty(change.context).creationOptions(
+                for: change.user.account, site: microblog.site.current.name, excluding: factors.passkeys),
+            suggestedLabel: String(
+                BrowserName.title(SignInPages.agent(change.context), say).prefix(BlogLimits.passkeyLabelLength)))
+        page.links = [.init(text: say("Cancel"), url: Self.security)]
+        return page
+    }
+
+    private func appPage(_ change: Change, ticket: String, _ outcome: FormOutcome = .none) async throws -> Response {
+        let say = change.viewer.say
+        let key = try await enrolment.appKey(for: change.user, ticket: ticket)
+        // Apps split the label at its first colon.
+        let issuer = PercentCoding.encode(String(microblog.site.current.name.filter { $0 != ":" }.prefix(40)))
+        let link = "otpauth://totp/\(issuer):\(change.user.name)?secret=\(key.text)&issuer=\(issuer)"
+        let view = AuthenticatorView(
+            frame: await pages.frame(say("Add an authenticator app"), at: Self.security, change.viewer),
+            token: change.viewer.formToken,
+            ticket: ticket, problem: outcome.problem, key: key.groupedText, link: link, picture: QRCode(link))
+        return pages.page(view, template: "authenticator", status: outcome.status)
+    }
+
+    private func securityPage(
+        _ context: RequestContext, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome = .none
+    ) async throws -> Response {
+        let (frame, head) = await settings(.security, viewer, outcome)
+        let (say, factors) = (viewer.say, try await microblog.sessions.secondFactors.factors(of: user.name))
+        let passkeys = factors.passkeys.map {
+            SecurityView.Row(
+                id: $0.id, label: $0.label, host: $0.host, iso: Timestamp.iso8601(milliseconds: $0.added),
+                added: say.time($0.added, now: microblog.clock.now))
+        }
+        let view = SecurityView(
+            frame: frame, settings: head, isOn: factors.areOn,
+            warning: factors.wereDropped ? SignInPages.droppedFactors(say) : nil,
+            passkeys: passkeys, allowsPasskeys: RelyingParty(context).allowsPasskeys, hasApp: factors.hasApp,
+            codesLeft: factors.hasDevice ? say.number(factors.recoveryCodeCount) : nil)
+        return pages.page(view, template: "security", status: outcome.status)
+    }
+}
+
+struct SecurityView: FramedView {
+    struct Row: Sendable {
+        var id: String
+        var label: String
+        var host: String
+        var iso: String
+        var added: String
+    }
+
+    var frame: Frame
+    var settings: SettingsHead
+    var isOn: Bool
+    var warning: String?
+    var passkeys: [Row]
+    var allowsPasskeys: Bool
+    var hasApp: Bool
+    var codesLeft: String?
+    let isAvailable = SecondFactorService.isAvailable
+}
+
+struct AuthenticatorView: FramedView {
+    var frame: Frame
+    var token: String
+    var ticket: String
+    var problem: String?
+    var key: String
+    var link: String
+    var picture: QRCode?
+}
+
+struct RecoveryCodesView: FramedView {
+    var frame: Frame
+    var codes: [String]
+    /// The text to download, percent-encoded.
+    var file: String
+}

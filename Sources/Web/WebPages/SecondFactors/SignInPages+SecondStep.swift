@@ -1,0 +1,109 @@
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import MicroblogHTTP
+import TupleJSON
+import WebBasics
+
+/// The second step of a sign-in, and signing in with a passkey alone.
+extension SignInPages {
+    private static let secondStepPath = "/login/second-step"
+
+    func addSecondStep(to routes: inout Routes) {
+        routes.on(.get, "/login/challenge") { context in
+            _ = try context.query()
+            let json: JSON = ["challenge": .string(try await microblog.sessions.secondFactors.challenge())]
+            return .json(json)
+        }
+        routes.on(.post, "/login/passkey") { context in
+            let entered = try await Parameters.read(context)
+            let (viewer, back) = (try await pages.viewer(context), WebPages.own(entered["back"]))
+            do {
+                let session = try await pages.passwords.check(.passkeyHolder, context) {
+                    let response = try PasskeyResponse(
+                        entered["passkey"] ?? "", to: .authentication, at: RelyingParty(context))
+                    return try await microblog.sessions.signIn(with: response, application: Self.agent(context))
+                }
+                return try await proceed(.done(session), viewer, context, to: back)
+            } catch { return try pages.again(await signInForm(viewer, context, back: back), error) }
+        }
+        routes.on(.post, Self.secondStepPath) { try await secondStep($0) }
+    }
+
+    /// Starts the session in the browser, or asks for the second factor.
+    func proceed(_ progress: SignInProgress, _ viewer: Viewer, _ context: RequestContext, to back: String = "/")
+        async throws -> Response
+    {
+        switch progress {
+        case .pending(let pending):
+            return Self.uncached(pages.show(await secondStepForm(pending, viewer, context, back: back)))
+        case .done(let session):
+            // A browser has one user at a time. The new user stays signed in, even if the former one cannot be signed out.
+            if let former = viewer.user { try? await microblog.sessions.signOut(former) }
+            return try await welcome(session, context, to: back)
+        }
+    }
+
+    /// Keeps a page with a secret out of the browser's cache.
+    static func uncached(_ response: Response) -> Response {
+        var response = response
+        response.headers[.cacheControl] = "no-store"
+        return response
+    }
+
+    private func secondStep(_ context: RequestContext) async throws -> Response {
+        let entered = try await Parameters.read(context)
+        let (viewer, back) = (try await pages.viewer(context), WebPages.own(entered["back"]))
+        let pending: PendingSignIn
+        do {
+            pending = try await microblog.sessions.pendingSignIn(
+                of: AccountName(entered["name"] ?? ""), ticket: entered["ticket"] ?? "")
+        } catch { return try pages.again(await signInForm(viewer, context, back: back), error) }
+        do {
+            let browser = try await pages.sessions.knownBrowser(context, pending.name)
+            let session = try await pages.passwords.check(.stranger(name: pending.name, browser: browser), context) {
+                let passkey = try entered["passkey"].map {
+                    try PasskeyResponse($0, to: .authentication, at: RelyingParty(context))
+                }
+                return try await microblog.sessions.finish(
+                    pending, with: passkey.map(FactorResponse.passkey) ?? .code(entered["code"] ?? ""),
+                    application: Self.agent(context))
+            }
+            return try await proceed(.done(session), viewer, context, to: back)
+        } catch {
+            return Self.uncached(try pages.again(await secondStepForm(pending, viewer, context, back: back), error))
+        }
+    }
+
+    private func secondStepForm(_ pending: PendingSignIn, _ viewer: Viewer, _ context: RequestContext, back: String)
+        async -> FormPage
+    {
+        let (say, factors, party) = (viewer.say, pending.factors, RelyingParty(context))
+        let code = FormPage.Field(
+            name: "code", label: factors.hasApp ? say("Code from your authenticator app") : say("Recovery code"),
+            autocomplete: "one-time-code",
+            hint: factors.hasApp && factors.recoveryCodeCount > 0 ? say("A recovery code works, too.") : nil)
+        var form = await pages.form(
+            say("Confirm that it’s you"), viewer, action: Self.secondStepPath,
+            button: factors.hasDevice ? say("Sign in") : nil,
+            fields: [code], hidden: [("name", pending.name.text), ("ticket", pending.ticket), ("back", back)])
+        form.frame.path = "/login?back=\(PercentCoding.encode(back))"
+        form.paragraphs = [say("For your account @\(pending.name)")]
+        if factors.wereDropped { form.paragraphs.append(Self.droppedFactors(say)) }
+        if !factors.passkeys.isEmpty, party.allowsPasskeys {
+            form.passkey = PasskeyForm(
+                action: Self.secondStepPath, button: say("Use a passkey"),
+                options: party.requestOptions(allowing: factors.passkeys))
+        }
+        form.help = .init(
+            question: say("Locked out?"),
+            html: MessageHTML.escape(say("An admin can remove your second factors. Ask: \(helpers(say))")))
+        return form
+    }
+
+    static func droppedFactors(_ say: Language) -> String {
+        say("This site was restored from a backup, so your earlier passkeys and recovery codes no longer work.")
+    }
+}

@@ -1,0 +1,100 @@
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import MicroblogHTTP
+import TupleSpace
+
+/// The page where admins subscribe to shared blocklists, and accept their changes.
+extension SpamPages {
+    func addBlocklists(to routes: inout Routes) {
+        let (path, service) = (SpamPage.blocklists.rawValue, microblog.blocklists)
+        pages.onPage(&routes, path, needs: .admin) { try await blocklistsPage($1, $2, .none) }
+        func on(
+            _ action: String,
+            _ body: @escaping @Sendable (String, Parameters, Administrator, Language) async throws -> String
+        ) {
+            routes.on(.post, path + action) { context in
+                try await pages.answer(context, needs: .admin, showing: blocklistsPage) { user, form in
+                    try await body(form["address"] ?? "", form, .user(user), WebPages.language(context))
+                }
+            }
+        }
+        for action in ["", "/refresh"] {
+            on(action) { address, _, admin, say in
+                try await service.request(address, by: admin)
+                let list = try await service.downloaded(address, within: .seconds(12))
+                guard list.checked > 0 else {
+                    return say("The list is being downloaded. Reload this page in a moment.")
+                }
+                if let failure = list.failure { throw BlogError(.invalid, failure) }
+                return list.pending == nil
+                    ? say("The rules are in force.") : say("Nothing has changed yet. Check the changes below.")
+            }
+        }
+        on("/accept") { address, form, admin, say in
+            try await service.accept(address, version: form["version"] ?? "", by: admin)
+            return say("The rules are in force.")
+        }
+        on("/remove") { address, _, admin, say in
+            try await service.unsubscribe(address, by: admin)
+            return say("The list is removed. Your own rules and those of other lists stay.")
+        }
+    }
+
+    /// The lines of the admins' overview about held accounts, and about lists that wait or fail.
+    func spamWarnings(_ say: Language) async throws -> [OverviewView.Line] {
+        let lists = try await microblog.blocklists.subscriptions().count { $0.pending != nil || $0.failure != nil }
+        let lines = [
+            (SpamPage.held, say("Held accounts"), microblog.spam.heldCount),
+            (.blocklists, say("Blocklists to check"), lists),
+        ]
+        return lines.filter { $0.2 > 0 }.map { .init($0.rawValue, $1, say.number($2), isWarning: true) }
+    }
+
+    private func blocklistsPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response
+    {
+        if case .done = outcome { return .redirect(SpamPage.blocklists.rawValue) }
+        let say = viewer.say
+        var view = BlocklistsView(
+            frame: await frame(of: .blocklists, viewer), head: head(of: .blocklists, viewer, outcome),
+            token: viewer.formToken)
+        for list in try await microblog.blocklists.subscriptions() {
+            let details = [
+                say("Entries in force: \(list.applied?.count ?? 0)"),
+                list.skipped > 0 ? say("Unusable entries: \(list.skipped)") : nil,
+                list.checked > 0
+                    ? say("Last download: \(say.time(list.checked, now: microblog.clock.now))")
+                    : say("The list is being downloaded. Reload this page in a moment."),
+            ]
+            let changes = try await microblog.blocklists.preview(list)?.summary ?? []
+            view.lists.append(
+                .init(
+                    host: list.host, address: list.address, details: details.compactMap { $0 }.joined(separator: " · "),
+                    failure: list.failure.map { say($0) }, pending: list.pending?.id,
+                    changes: changes.map { .init(text: say($0), examples: $1.isEmpty ? nil : $1) }))
+        }
+        return pages.page(view, template: "blocklists", status: outcome.status)
+    }
+}
+
+struct BlocklistsView: FramedView {
+    struct Change: Sendable {
+        var text: String
+        var examples: String?
+    }
+
+    struct Subscription: Sendable {
+        var host, address, details: String
+        var failure: String?
+        /// The id of the version that waits for an admin.
+        var pending: String?
+        var changes: [Change]
+    }
+
+    var frame: Frame
+    var head: SpamHead
+    var token: String
+    var lists: [Subscription] = []
+}

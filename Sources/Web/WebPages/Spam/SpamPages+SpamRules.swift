@@ -1,0 +1,67 @@
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import MicroblogHTTP
+import TupleSpace
+
+/// The page where admins make rules against spam, and see the refused posts.
+extension SpamPages {
+    func addSpamRules(to routes: inout Routes) {
+        pages.onPage(&routes, SpamPage.rules.rawValue, needs: .admin) { try await spamRulesPage($1, $2, .none) }
+        routes.on(.post, SpamPage.rules.rawValue) { context in
+            // Only admins can make this server read so much. A form needs up to three bytes for each byte of a word.
+            let words = try await pages.viewer(context).user?.role == .admin ? BlogLimits.refusedWords : 0
+            let sent = try await Parameters.read(
+                context, upTo: GatewayLimits.formBytes + 3 * words * BlogLimits.refusedWordBytes)
+            return try await pages.answer(context, sent, needs: .admin, showing: spamRulesPage) { user, form in
+                try await microblog.spam.changeRules(from: form["version"].flatMap { Int($0) }, by: .user(user)) {
+                    rules in
+                    (rules.words, rules.links) = (form.all("words"), form.all("links"))
+                    let mentions = (form["mentions"] ?? "").trimmed
+                    rules.mentions = mentions.isEmpty ? 0 : Int(mentions) ?? -1
+                    rules.hold = form["hold"].flatMap(SpamRules.Hold.init) ?? rules.hold
+                }
+                let say = WebPages.language(context)
+                return say("Saved")
+            }
+        }
+    }
+
+    private func spamRulesPage(_ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome) async throws -> Response
+    {
+        let (say, clock, rules) = (viewer.say, microblog.clock, try await microblog.spam.rules())
+        let holds: [(SpamRules.Hold, String)] = [
+            (.off, say("Nobody")), (.young, say("Accounts younger than a month")),
+            (.all, say("All accounts that are new to this site")),
+        ]
+        let view = SpamRulesView(
+            frame: await frame(of: .rules, viewer), head: head(of: .rules, viewer, outcome), token: viewer.formToken,
+            version: String(rules.version), words: rules.words.joined(separator: "\n"),
+            links: rules.links.joined(separator: "\n"),
+            mentions: rules.mentions == 0 ? "" : String(rules.mentions), isFederated: pages.isFederated,
+            holds: holds.map { Choice(value: $0.rawValue, label: $1, isChosen: $0 == rules.hold) },
+            refused: try await microblog.spam.refusedPosts().map { post in
+                .init(
+                    author: post.author.text, time: say.time(clock.time(of: post.id), now: clock.now),
+                    reason: say(post.reason.phrase), excerpt: post.excerpt.isEmpty ? nil : post.excerpt)
+            })
+        return pages.page(view, template: "spamrules", status: outcome.status)
+    }
+}
+
+struct SpamRulesView: FramedView {
+    struct Refused: Sendable {
+        var author, time, reason: String
+        var excerpt: String?
+    }
+
+    var frame: Frame
+    var head: SpamHead
+    var token, version, words, links, mentions: String
+    let mentionLimit = BlogLimits.mentionLimit
+    var isFederated: Bool
+    var holds: [Choice]
+    var refused: [Refused]
+}

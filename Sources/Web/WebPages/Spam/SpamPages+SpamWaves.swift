@@ -1,0 +1,130 @@
+import HTTPServer
+import HTTPTypes
+import HummingbirdCore
+import Localization
+import Microblog
+import MicroblogHTTP
+import TupleSpace
+
+/// The pages where moderators find spam, review held accounts, and act on many of them at once.
+extension SpamPages {
+    func addSpamWaves(to routes: inout Routes) {
+        for page in [SpamPage.find, .held] {
+            pages.onPage(&routes, page.rawValue, needs: .moderator) { context, viewer, user in
+                var search = SpamSearch(Parameters(context.query))
+                if page == .held { search.query.state = .held }
+                return try await wavePage(search, viewer, user, .none)
+            }
+        }
+        for action in SpamService.Action.allCases {
+            onWave(&routes, action.rawValue) { form, viewer, user in
+                let (say, names) = (viewer.say, form.all("name").map { AccountName($0) })
+                // Lifting a suspension does not bring a remote follower back.
+                if action == .suspend, form["confirmed"] == nil,
+                    case let members = microblog.spam.membersLinked(to: names), members > 0
+                {
+                    throw await confirmation(
+                        say("Suspend"), of: "suspend", form, viewer, [say("Members who lose follows: \(members)")])
+                }
+                let outcome = try await microblog.spam.perform(
+                    action, on: names, reason: form["reason"] ?? "", by: .user(user))
+                let text =
+                    switch action {
+                    case .suspend: say("Accounts suspended: \(outcome.done). Their posts are hidden.")
+                    case .restore: say("Suspensions lifted: \(outcome.done).")
+                    case .release: say("Accounts released: \(outcome.done).")
+                    }
+                return try Self.message(text, outcome, say)
+            }
+        }
+        onWave(&routes, "delete") { form, viewer, user in
+            let (say, ids) = (viewer.say, form.all("post").compactMap { UInt64($0).map { TupleID($0) } })
+            if form["confirmed"] == nil, !ids.isEmpty {
+                throw await confirmation(
+                    say("Delete posts"), of: "delete", form, viewer,
+                    [say("Posts to delete: \(ids.count). You cannot undo this.")])
+            }
+            let outcome = try await microblog.spam.delete(ids, by: user)
+            return try Self.message(say("Posts deleted: \(outcome.done)."), outcome, say)
+        }
+    }
+
+    /// Moderators cannot open the page about federation, so they block instances here.
+    func addInstanceBlocks(to routes: inout Routes) {
+        onWave(&routes, "block") { form, viewer, user in
+            let (say, host) = (viewer.say, form["host"] ?? "")
+            if form["confirmed"] == nil {
+                let people = try await microblog.federationAdmin.follows(endedByBlocking: host)
+                throw await confirmation(
+                    say("Block \(host)"), of: "block", form, viewer,
+                    [
+                        say(
+                            "A block hides everything from an instance at once. After 30 days, its posts and follows are deleted for good."
+                        ),
+                        say("Members who lose follows: \(people.count)"),
+                    ])
+            }
+            try await microblog.federationAdmin.change(host, RuleChange(.block), by: .user(user))
+            return FlashMessage(say("Blocked. Everything from there is hidden, and will be deleted in 30 days."))
+        }
+        onWave(&routes, "unblock") { form, viewer, user in
+            let (say, host) = (viewer.say, form["host"] ?? "")
+            try await microblog.federationAdmin.removeRule(for: host, by: user)
+            return FlashMessage(say("There is no rule for \(String(host.prefix(255))) any more."))
+        }
+    }
+
+    /// Adds the route of a form that leads back to the moderator's search.
+    private func onWave(
+        _ routes: inout Routes, _ action: String,
+        _ body: @escaping @Sendable (Parameters, Viewer, SignedInUser) async throws -> FlashMessage
+    ) {
+        routes.on(.post, "\(SpamPage.find.rawValue)/\(action)") { context in
+            let form = try await Parameters.read(context)
+            let search = SpamSearch(form)
+            return try await pages.reply(
+                to: context, form, needs: .moderator, showing: { try await wavePage(search, $0, $1, $2) }
+            ) { user, form in
+                try await body(form, pages.viewer(context), user)
+            }
+        }
+    }
+
+    private func confirmation(
+        _ heading: String, of action: String, _ sent: Parameters, _ viewer: Viewer, _ paragraphs: [String]
+    ) async -> ResponseInstead {
+        let (say, search) = (viewer.say, SpamSearch(sent))
+        let chosen = sent.values.filter { ["post", "host", "name", "reason"].contains($0.name) }.map {
+            ($0.name, $0.value)
+        }
+        var page = await pages.form(
+            heading, viewer, action: "\(SpamPage.find.rawValue)/\(action)", button: heading,
+            hidden: search.fields + chosen + [("confirmed", "yes")])
+        (page.paragraphs, page.frame.path) = (paragraphs, search.address)
+        page.links = [.init(text: say("Cancel"), url: search.address)]
+        return ResponseInstead(pages.show(page))
+    }
+
+    private static func message(_ text: String, _ outcome: SpamService.Outcome, _ say: Language) throws -> FlashMessage
+    {
+        guard let (item, problem) = outcome.failures.first else { return FlashMessage(text) }
+        guard outcome.done > 0 else { throw problem }
+        return FlashMessage(
+            text + " " + say("Unchanged: \(outcome.failures.count)") + " (\(item.prefix(100)): \(say(problem)))")
+    }
+
+    private func wavePage(_ search: SpamSearch, _ viewer: Viewer, _ user: SignedInUser, _ outcome: FormOutcome)
+        async throws -> Response
+    {
+        if case .done = outcome { return .redirect(search.address) }
+        var (wave, outcome) = (SpamWave(), outcome)
+        do { wave = try await microblog.spam.find(search.query, by: .user(user)) } catch let problem as BlogError {
+            outcome = .problem(viewer.say(problem))
+        }
+        var view = SpamWaveView(
+            frame: await frame(of: search.page, viewer), head: head(of: search.page, viewer, outcome), search, wave,
+            microblog.clock, viewer)
+        view.isFederated = pages.isFederated
+        return pages.page(view, template: "spam", status: outcome.status)
+    }
+}
