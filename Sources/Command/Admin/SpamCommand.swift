@@ -61,7 +61,7 @@ struct SpamRulesCommand: AsyncParsableCommand {
         let isChange = !(word + link + remove).isEmpty || file != nil || mentions != nil || hold != nil
         let rules = try await OperatorStore.use(connection) { microblog in
             guard isChange else { return try await microblog.spam.rules() }
-            try await microblog.database.confirmUpgraded()
+            try await microblog.database.confirmFeatureLevel9()
             try await OperatorStore.warnOfFirstAccount(microblog)
             return try await microblog.spam.changeRules(by: .operator(operatorName)) { rules in
                 for entry in remove where !rules.remove(entry) {

@@ -2,10 +2,10 @@ import Localization
 import TupleSpace
 
 extension BlogDatabase {
-    /// Like `requireRichPosts`, for commands, which are not told the cluster's feature level.
+    /// Like `requireFeatureLevel9`, for commands, which are not told the cluster's feature level.
     ///
     /// Only that level can delay a tuple for years. The second step always fails, so nothing is written.
-    package func confirmUpgraded() async throws {
+    package func confirmFeatureLevel9() async throws {
         let probe: [Value] = [.string("level probe")]
         let time = clock.now + Limits.appearanceMilliseconds / 2
         let steps: [Transaction.Step] = [

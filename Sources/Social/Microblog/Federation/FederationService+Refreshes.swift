@@ -15,7 +15,7 @@ extension FederationService {
     }
 
     func sendRefreshes() async throws {
-        for post in memory.stalePosts.withLock({ $0 }) where database.knowsRichPosts {
+        for post in memory.stalePosts.withLock({ $0 }) where database.hasFeatureLevel9 {
             let mark = [Value.bytes(SHA256.hash("totals \(post)"))]
             let recent = try await server.read(
                 Template(exactly: mark), from: FederationSpaces.marks, timeout: .none, consistency: .local)

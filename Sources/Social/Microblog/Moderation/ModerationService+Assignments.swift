@@ -80,7 +80,7 @@ extension ModerationService {
         let former = report.template
         if let category { report.category = try Report.checked(category: category) }
         if let rules {
-            if !rules.isEmpty { try database.requireRichPosts() }
+            if !rules.isEmpty { try database.requireFeatureLevel9() }
             report.rules = try await database.cite(rules: rules)
         }
         var transaction = try BlogTransaction(for: user, atLeast: .moderator)

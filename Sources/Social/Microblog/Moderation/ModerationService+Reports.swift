@@ -25,7 +25,7 @@ extension ModerationService {
         var transaction = try BlogTransaction(for: user, atLeast: .user)
         if isForwarded { try await addSteps(toForward: posts, by: name, comment, &transaction) }
         var new = Report(name: name, reporter: user.name, category: category, comment: comment, posts: posts)
-        if database.knowsRichPosts {
+        if database.hasFeatureLevel9 {
             new.rules = rules
         } else {
             // An older server could not resolve a report that has rules.
@@ -194,7 +194,7 @@ extension ModerationService {
     /// Keeps the resolved report, with its id as a sixth field. The copies of its posts stay only as long as an undo needs them.
     private func steps(toResolve report: Report, by user: SignedInUser) -> [Transaction.Step] {
         // An older server's Undo reopens all resolved reports about a person. Nothing is kept about deleted accounts.
-        let isKept = database.knowsRichPosts && !accounts.isDeleted(report.name)
+        let isKept = database.hasFeatureLevel9 && !accounts.isDeleted(report.name)
         let lease = isKept ? UInt64(BlogLimits.resolvedReportDays) * BlogIndex.State.day : posts.undoMilliseconds
         return [
             .takeIfAny(space: BlogSpaces.reports, .init(report.template)), Self.step(toRelease: report.id),

@@ -15,7 +15,7 @@ extension PostService {
         }
         let vote = Vote(by: user.name, post: post, choices: choices, question: results.poll.question)
         let same = Vote.template(by: user.name, post: post, question: vote.question)
-        if status.original.account.name.isRemote { try database.requireRichPosts() }
+        if status.original.account.name.isRemote { try database.requireFeatureLevel9() }
         do {
             try await database.commit(
                 BlogTransaction(

@@ -87,7 +87,7 @@ extension PostService {
         guard draft.visibility != .direct, index.read({ $0.details(of: parent)?.replyRule != nil }) else { return }
         switch index.read({ $0.permission(toReplyTo: parent, for: user.name) }) {
         case .refused: throw BlogError(.notAllowed, "The author has limited who can reply to this post.")
-        case .needsApproval: try database.requireRichPosts()
+        case .needsApproval: try database.requireFeatureLevel9()
         case .given:
             _ = try await database.clusterSecret()
             draft.details.replySeal = index.read { $0.seal(ofReplyTo: parent, by: user.name) }
@@ -290,7 +290,7 @@ extension PostService {
     }
 
     func check(_ details: PostDetails) throws {
-        if details.isMarkdown || details.replyRule != nil { try database.requireRichPosts() }
+        if details.isMarkdown || details.replyRule != nil { try database.requireFeatureLevel9() }
         guard details.warning.count <= BlogLimits.warningLength, details.warning.utf8.count <= PostRules.messageBytes
         else {
             throw BlogError(.invalid, "A warning has at most \(BlogLimits.warningLength) characters.")

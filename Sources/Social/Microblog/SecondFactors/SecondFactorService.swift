@@ -157,7 +157,7 @@ package struct SecondFactorService: BlogService {
 
     func checkAvailable() throws(BlogError) {
         // An older server would accept the password alone.
-        try database.requireRichPosts()
+        try database.requireFeatureLevel9()
         guard Self.isAvailable else {
             throw BlogError(
                 .invalid, "This program was built without TLS, so it has no second factors. Use the package.")

@@ -17,7 +17,7 @@ extension SiteService {
     /// Changes the site's description at every server.
     /// - Parameter privacy: nil leaves the privacy text as it is; an empty text brings the standard one back.
     package func setSite(_ site: Site, privacy: String? = nil, by user: SignedInUser) async throws {
-        if site.postLength != current.postLength { try database.requireRichPosts() }
+        if site.postLength != current.postLength { try database.requireFeatureLevel9() }
         try await change(to: site, privacy, by: .user(user))
     }
 
@@ -37,7 +37,7 @@ extension SiteService {
             .write(site.fields, to: BlogSpaces.settings), .auditEntry("describe the site", admin.name, site.name),
         ]
         if let privacy, try await readPrivacy() != privacy {
-            try database.requireRichPosts()
+            try database.requireFeatureLevel9()
             steps.append(.takeIfAny(space: BlogSpaces.settings, .init(Template.strings(Site.privacyKind, nil))))
             if !privacy.isEmpty {
                 steps.append(.write([.string(Site.privacyKind), .string(privacy)], to: BlogSpaces.settings))

@@ -13,7 +13,7 @@ extension PictureService {
 
     /// Whether this server has ffmpeg and its sandbox, and all servers can store video.
     package var takesVideo: Bool {
-        guard let videos, database.knowsRichPosts else { return false }
+        guard let videos, database.hasFeatureLevel9 else { return false }
         return !videos.isSandboxed || processor.knownAbilities?.hasWholeSandbox == true
     }
 

@@ -211,7 +211,7 @@ extension MastodonAPI {
             ],
             "statuses": [
                 "max_characters": .count(microblog.site.current.postLength),
-                "local_only": .bool(microblog.database.knowsRichPosts),
+                "local_only": .bool(microblog.database.hasFeatureLevel9),
                 "supported_mime_types": ["text/plain", "text/markdown"],
                 "max_media_attachments": .count(BlogLimits.picturesPerPost),
                 "characters_reserved_per_url": .count(PostRules.linkLength),

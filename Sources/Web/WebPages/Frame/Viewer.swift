@@ -71,7 +71,7 @@ extension WebPages {
             visibility: preferences.visibility, access: microblog.access.current,
             writtenLanguage: preferences.language ?? Self.browserLanguage(context),
             quotePolicy: preferences.quotePolicy, postLength: microblog.site.current.postLength,
-            isUpgrading: !microblog.database.knowsRichPosts,
+            isUpgrading: !microblog.database.hasFeatureLevel9,
             isFederated: isFederated,
             approvesFollowers: preferences.approvesFollowers, say: say,
             notice: try await notice(context, for: user)

@@ -23,7 +23,7 @@ extension InboxService {
         _ interaction: Interaction, _ uri: String, about post: KnownPost, by name: AccountName, request: String?,
         _ transaction: inout BlogTransaction
     ) async throws -> Bool {
-        try database.requireRichPosts()
+        try database.requireFeatureLevel9()
         var isAllowed = isAllowed(interaction, uri, about: post.id, by: name)
         if isAllowed { isAllowed = try await hasRoom(toApprove: uri, by: post.author, &transaction) }
         let actions: [OutboxEntry.Action] =
@@ -95,7 +95,7 @@ extension InboxService {
         }
         if let quoted = quotedPost(in: note, by: name) { return [link(quoted)] }
         // Older servers do not know the refusal, and would show the quoted post.
-        guard let quoted = note.quote.flatMap(federation.post(uri:)), database.knowsRichPosts,
+        guard let quoted = note.quote.flatMap(federation.post(uri:)), database.hasFeatureLevel9,
             index.read({ $0.isPublic(quoted.id) })
         else { return [] }
         return [Approval.step(toRefuse: post, of: quoted), link(quoted)]

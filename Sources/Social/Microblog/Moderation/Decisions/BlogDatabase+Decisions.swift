@@ -42,7 +42,7 @@ extension BlogDatabase {
             }
         }
         var refusal = BlogError(.notAllowed, withContact(parts))
-        refusal.canAppeal = knowsRichPosts && decision?.appeal == nil
+        refusal.canAppeal = hasFeatureLevel9 && decision?.appeal == nil
         return refusal
     }
 
@@ -59,7 +59,7 @@ extension BlogDatabase {
     func steps(
         toTellOfDeleting post: Post, rules: [Int], by moderator: AccountName
     ) async throws -> [Transaction.Step] {
-        guard knowsRichPosts, index.read({ $0.accounts[post.user.key]?.name == post.user }) else { return [] }
+        guard hasFeatureLevel9, index.read({ $0.accounts[post.user.key]?.name == post.user }) else { return [] }
         var decision = Decision(.deletedPost, about: post.user, by: moderator)
         decision.rules = try await cite(rules: rules)
         decision.post = post.id

@@ -50,7 +50,7 @@ package struct DecisionService: BlogService {
         let account = try await subject(name, of: staff)
         let decision = try await decision(measure, about: account, by: staff)
         var result = (account: account, ended: Revocation())
-        if account.remote != nil, measure.kind == .suspension || !database.knowsRichPosts {
+        if account.remote != nil, measure.kind == .suspension || !database.hasFeatureLevel9 {
             let change = RuleChange(measure.kind == .suspension ? .block : .limit, comment: decision.text)
             try await federationAdmin.change(account.handle.text, change, by: staff)
         } else {
@@ -184,8 +184,8 @@ package struct DecisionService: BlogService {
     static let hasChanged = BlogError(.conflict, "This has just been changed. Check it and try again.")
 
     func requireUpgrade(for staff: Administrator) async throws {
-        try database.requireRichPosts()
-        if case .operator = staff { try await database.confirmUpgraded() }
+        try database.requireFeatureLevel9()
+        if case .operator = staff { try await database.confirmFeatureLevel9() }
     }
 
     private func isUpgraded(for staff: Administrator) async throws -> Bool {
