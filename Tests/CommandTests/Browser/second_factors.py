@@ -9,8 +9,9 @@ import sys
 import time
 
 import requests
-from browsing import PASSWORD, PATIENCE, check_access, is_signed_in, launch, set_up
 from playwright.sync_api import Page, expect, sync_playwright
+
+from browsing import PASSWORD, PATIENCE, check_access, is_signed_in, launch, set_up
 
 SECRET = sys.argv[1]
 # Passkeys need a host name. They ignore the port.
