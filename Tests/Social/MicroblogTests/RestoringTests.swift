@@ -99,13 +99,16 @@ struct RestoringTests {
         }
     }
 
-    @Test("Later rules for spam and second factors still apply, and a later blocklist can be taken back")
+    @Test("Later rules for sign-up, spam and second factors still apply, and a later blocklist can be taken back")
     func safeguards() async throws {
         try await FederatedMicroblog.use { site in
             let (staff, address) = (Administrator.operator("a test"), "https://lists.example/one")
             var (spam, listed) = (SpamRules(), HostRule(.block, "b.example"))
             (spam.words, listed.isListed) = (["coins"], true)
-            let all: [[Value]] = [spam.fields, StaffFactorRule.requirement, [.string("blocklist"), .string(address)]]
+            let all: [[Value]] = [
+                [.string("sign-up"), .string("closed")], spam.fields, StaffFactorRule.requirement,
+                [.string("blocklist"), .string(address)],
+            ]
             try await restore(site.test) { later in
                 (later.safeguards, later.rules) = (all, [listed])
             } _: { blog in

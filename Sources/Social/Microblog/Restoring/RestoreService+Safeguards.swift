@@ -1,13 +1,16 @@
 import Federation
 import TupleSpace
 
-/// Carries the rules against spam, the staff's need for a second factor, and the subscriptions to blocklists across a restore.
+/// Carries the rules for sign-up and against spam, the staff's need for a second factor, and the subscriptions to blocklists across a restore.
 extension RestoreService {
     private static let blocklistKind = "blocklist"
 
     func safeguards() async throws -> [[Value]] {
+        // An earlier release could not read the state, and a server may still go back to one.
+        guard database.hasFeatureLevel9 else { return [] }
+        let signUp: [Value] = [.string("sign-up"), .string(try await accounts.signUpRule().rawValue)]
         let (spam, needsFactor) = index.read { ($0.settings.spam, $0.settings.factors.isRequired) }
-        let settings = [spam?.rules.fields, needsFactor ? StaffFactorRule.requirement : nil].compactMap { $0 }
+        let settings = [signUp, spam?.rules.fields, needsFactor ? StaffFactorRule.requirement : nil].compactMap { $0 }
         let lists = try await subscriptions()?.all ?? []
         return settings + lists.map { [Value.string(Self.blocklistKind), .string($0.address)] }
     }
