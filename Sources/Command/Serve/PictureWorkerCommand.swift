@@ -12,7 +12,7 @@ struct PictureWorkerCommand: ParsableCommand {
             """, shouldDisplay: false)
 
     @Flag(help: "Print the supported formats, and how the decoding process is sandboxed.") var formats = false
-    @Option(help: "The picture's purpose: post, avatar or header.") var use = PictureRequest.Use.post
+    @Option(help: "The picture's purpose: post, avatar, header or icon.") var use = PictureRequest.Use.post
     @Option(help: "The maximum size in bytes.") var most = ProcessedPicture.byteLimit
     @Flag(help: "Make only a thumbnail.") var keep = false
     @Option(help: "The memory limit in MiB.") var mebibytes = UInt16(MediaBudget.full.pictureMebibytes)

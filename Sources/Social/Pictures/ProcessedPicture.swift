@@ -2,10 +2,14 @@
 public struct PictureRequest: Equatable, Sendable {
     public enum Use: String, Sendable, CaseIterable {
         case post, avatar, header
+        /// The icon of a site. It has the shape of an avatar, and libvips writes its large version as PNG.
+        case icon
+
+        var isSquare: Bool { self == .avatar || self == .icon }
 
         /// The shape of an avatar or header, as in Mastodon: how many times as wide as high it is, and the maximum
         /// width.
-        private var shape: (aspect: Int, width: Int) { self == .avatar ? (1, 400) : (3, 1_500) }
+        private var shape: (aspect: Int, width: Int) { isSquare ? (1, 400) : (3, 1_500) }
 
         /// The size of an avatar or header that is cut from one of another size.
         func size(from width: Int, _ height: Int) -> (width: Int, height: Int) {
@@ -17,7 +21,7 @@ public struct PictureRequest: Equatable, Sendable {
         /// Whether an avatar or header already has the shape and size that processing would give it.
         /// - Parameter hasSmall: whether there is a small version, too.
         public func fits(width: Int, height: Int, hasSmall: Bool) -> Bool {
-            let isFace = self == .avatar && width > ProcessedPicture.faceSize
+            let isFace = isSquare && width > ProcessedPicture.faceSize
             return width <= shape.width && max(1, width / shape.aspect) == height && (hasSmall || !isFace)
         }
     }

@@ -1,3 +1,4 @@
+import Localization
 import Federation
 
 @testable import Microblog
@@ -113,6 +114,18 @@ struct DecisionTests {
             #expect(decisions.isLimited("bea@c.example"))
             try await decisions.endDecisions(at: site.blog.clock.now + 2 * Self.day)
             #expect(!decisions.isLimited("bea@c.example"))
+        }
+    }
+
+    @Test("the author gets one notice when a moderator deletes all their posts, and none if there were no posts")
+    func allPostsDeleted() async throws {
+        try await TestMicroblog.use(level: FeatureLevels.highest) { test in
+            let (blog, alice, bob) = (test.microblog, try await test.signIn("alice"), try await test.signIn("bob"))
+            for message in ["one", "two"] { _ = try await blog.posts.post(.init(message: message), as: bob) }
+            for count in [2, 0] { #expect(try await blog.moderation.deletePosts(of: "bob", by: alice).count == count) }
+            let notices = try await blog.decisions.decisions(of: bob).map(\.phrase.description)
+            #expect(notices == ["The moderators have deleted posts that you wrote."])
+            #expect(blog.index.read { !$0.notifications(of: "bob").isEmpty })
         }
     }
 

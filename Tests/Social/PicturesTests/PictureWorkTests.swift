@@ -103,6 +103,12 @@ struct PictureWorkTests {
         #expect(throws: PictureError.self) { try make(.moving, PictureRequest(.post, byteLimit: 20)) }
     }
 
+    @Test("a site's icon becomes a square PNG", arguments: [Sample.transparent, .web, .large])
+    func icon(sample: Sample) throws {
+        let icon = try make(sample, PictureRequest(.icon)).full
+        #expect(icon.format == .png && icon.width == icon.height && icon.width <= 400)
+    }
+
     @Test("profiles get a square, and a header three times as wide as high")
     func portraits() throws {
         let (avatar, header) = (

@@ -49,7 +49,7 @@ extension ModerationService {
     ) async throws -> (count: Int, isAll: Bool) {
         let account = try await lookAfter(name, by: user, noting: "delete posts")
         let page = StatusPage(limit: Self.postsAtOnce)
-        return try await deleteAll(by: user, within: duration) {
+        return try await deleteAll(of: account.name, by: user, within: duration) {
             $0.posts(by: account.name, without: [.boosts], for: account.name, page).ids
         }
     }
@@ -60,7 +60,7 @@ extension ModerationService {
         of name: AccountName, by user: SignedInUser, within duration: Duration = .seconds(15)
     ) async throws -> (count: Int, isAll: Bool) {
         let account = try await lookAfter(name, by: user, noting: "delete pictures")
-        let result = try await deleteAll(by: user, within: duration) {
+        let result = try await deleteAll(of: account.name, by: user, within: duration) {
             Array($0.picturedPosts(by: account.name).prefix(Self.postsAtOnce))
         }
         guard result.isAll else { return result }
@@ -71,10 +71,12 @@ extension ModerationService {
         return result
     }
 
+    /// Tells the author first, so that a failure on the way cannot leave posts deleted without a notice.
     /// - Parameter next: returns some of the posts that are left.
     private func deleteAll(
-        by user: SignedInUser, within duration: Duration, _ next: (BlogIndex.State) -> [UInt64]
+        of author: AccountName, by user: SignedInUser, within duration: Duration, _ next: (BlogIndex.State) -> [UInt64]
     ) async throws -> (count: Int, isAll: Bool) {
+        if !index.read(next).isEmpty { try await database.tellOfDeletingPosts(of: author, by: user) }
         let end = ContinuousClock.now + duration
         var count = 0
         while true {

@@ -22,7 +22,7 @@ package struct SitePicture: Sendable {
         package var use: PictureRequest.Use {
             switch self {
             case .logo: .post
-            case .icon: .avatar
+            case .icon: .icon
             case .cover: .header
             }
         }

@@ -134,14 +134,15 @@ struct PictureWork {
     private func profilePicture() throws(PictureError) -> ProcessedPicture {
         let (width, height) = request.use.size(from: self.width, self.height)
         let image = try thumbnail(width: width, height: height, fills: true)
-        var version = try packed(image)
+        // The home screen of iOS may reject a WebP.
+        var version = try request.use == .icon ? encode(image, as: .png) : packed(image)
         // Apps load an avatar for each post.
         for quality in [70, 50, 30, 15]
         where request.use == .avatar && version.bytes.count > ProcessedPicture.avatarByteLimit {
             version = try packed(image, quality: quality)
         }
         let face = ProcessedPicture.faceSize
-        let needsSmall = request.use == .avatar && width > face
+        let needsSmall = request.use.isSquare && width > face
         return ProcessedPicture(
             full: version, small: needsSmall ? try packed(try image.shrunk(width: face, height: face)) : nil,
             blurhash: try blurhash(of: image))

@@ -45,7 +45,7 @@ struct DecisionView: Sendable {
             case .warning: say("Warning")
             case .limit: say("Account limited")
             case .suspension: say("Account suspended")
-            case .deletedPost: say("Post deleted")
+            case .deletedPost: decision.post == nil ? say("Posts deleted") : say("Post deleted")
             }
         (isInForce, message) = (decision.isInForce, shown(decision.text))
         citations = decision.rules.map { say("Rule: \($0.text)") }

@@ -72,6 +72,13 @@ extension BlogDatabase {
     func steps(toForgetDeleting post: TupleID, of author: AccountName) async throws -> [Transaction.Step] {
         try await decisions(about: author).filter { $0.post == post }.map(\.removal)
     }
+
+    /// Gives a local author one notice for many deleted posts. The notice names no post.
+    func tellOfDeletingPosts(of author: AccountName, by user: SignedInUser) async throws {
+        guard hasFeatureLevel9, !author.isRemote else { return }
+        let notice = Decision(.deletedPost, about: author, by: user.name)
+        try await commit(BlogTransaction(by: .user(user), atLeast: .moderator, [notice.written]))
+    }
 }
 
 extension Decision {

@@ -29,7 +29,7 @@ package struct Decision: Equatable, Sendable, Identifiable {
     /// The time at which it expired, or was lifted, withdrawn or replaced.
     package var ended: UInt64?
     package var appeal: Appeal?
-    /// The deleted post, and the beginning of its text.
+    /// The deleted post, and the beginning of its text. A notice about many posts has neither.
     package var post: TupleID?
     package var excerpt = ""
     /// The id of the first limit that this one continues.
@@ -57,6 +57,7 @@ package struct Decision: Equatable, Sendable, Identifiable {
         case (_, .warning): Phrase("The moderators have sent you a warning.")
         case (_, .limit): Phrase("The moderators have limited your account.")
         case (_, .suspension): Phrase("The moderators have suspended your account.")
+        case (_, .deletedPost) where post == nil: Phrase("The moderators have deleted posts that you wrote.")
         case (_, .deletedPost): Phrase("The moderators have deleted one of your posts.")
         }
     }
