@@ -21,6 +21,11 @@ struct BrowserTests {
         try await run("second_factors.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }
     }
 
+    @Test("a club closes its site, approves and warns a member, and hears their appeal", .thorough)
+    func club() async throws {
+        try await run("club.py", servers: 3) { ["http://\($0.httpAddress("b"))"] }
+    }
+
     @Test("a reader opens posts by click and key, answers notifications in place, and reaches every menu")
     func reading() async throws {
         try await run("reading.py", servers: 1) { _ in [] }
