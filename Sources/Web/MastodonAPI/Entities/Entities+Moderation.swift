@@ -30,7 +30,7 @@ extension Entities {
         ]
     }
 
-    /// People have neither email addresses nor known IP addresses here.
+    /// Moderators see no e-mail addresses, and IP addresses are not stored.
     func moderatedAccount(_ account: Account) -> JSON { moderatedAccount(account, nil) }
 
     func pendingAccount(_ applicant: Applicant) -> JSON { moderatedAccount(applicant.account, applicant) }

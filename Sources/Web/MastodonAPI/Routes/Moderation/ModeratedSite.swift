@@ -11,7 +11,7 @@ import WebBasics
 extension MastodonAPI {
     func addModeratedSite(to routes: inout Routes) {
         addModeratedServers(to: &routes)
-        // People have no email addresses. So there is nothing to block, and nobody can add anything.
+        // Sign-up asks for no e-mail address. So there is nothing to block, and nobody can add anything.
         for list in ["email_domain_blocks", "canonical_email_blocks", "ip_blocks"] {
             onModeration(&routes, .get, "v1/admin/\(list)", needs: "read:\(list)") { call, _ in call.respond([]) }
             onModeration(&routes, .post, "v1/admin/\(list)", needs: "write:\(list)") { _, _ in
