@@ -1,3 +1,4 @@
+import InputFiles
 import Cluster
 import ClusterStatus
 import Foundation
@@ -53,6 +54,20 @@ import Testing
         for (setting, value, part) in mistakes {
             let error = #expect(throws: CLIError.self) { try names([setting: value]) }
             #expect(error?.text.contains(part) == true, "\(value)")
+        }
+    }
+
+    @Test("An empty server's port is free as soon as it is closed")
+    func portIsFree() async throws {
+        let (names, address) = try (names(), ListenAddress("127.0.0.1:\(Ports.base(for: 1))", "--client"))
+        for _ in 0..<50 {
+            let port = EmptyServerPort()
+            port.close()
+            let obstacle = try await blocking { () throws -> String? in
+                try port.run(at: address.endpoint, names)
+                return address.obstacle
+            }
+            try #require(obstacle == nil)
         }
     }
 

@@ -1,3 +1,4 @@
+import Glibc
 import ClientProtocol
 import Synchronization
 import TupleSpace
@@ -19,7 +20,13 @@ final class EmptyServerPort: Sendable {
 
     /// Blocks until `close` is called. The port is free when this returns.
     func run(at address: Endpoint, _ names: ServerNames) throws {
-        let context = try Context()
+        var context = try Context()
+        try refuseClients(at: address, names, in: context)
+        // libzmq closes ports in the background, and only the end of the context waits for that. The authenticator's thread must release it first.
+        while !isKnownUniquelyReferenced(&context) { usleep(1_000) }
+    }
+
+    private func refuseClients(at address: Endpoint, _ names: ServerNames, in context: Context) throws {
         let authenticator = try ZAPAuthenticator(context: context)
         defer { authenticator.stop() }
         authenticator.setPolicy(.anyKey, forDomain: "clients")
