@@ -206,7 +206,7 @@ def look_after_the_place(anna, album):
     anna.goto(f"{HERE}/moderation")
     album.add(anna, "admin-reports", "Admin: a report")
     anna.locator("summary", has_text="Suspend").click()
-    anna.get_by_label("Reason, shown to them when they try to sign in").fill("Advertising")
+    anna.locator("details[open] textarea[name=reason]").fill("Advertising")
     anna.get_by_role("button", name="Suspend", exact=True).click()
     expect(anna.get_by_text("troll_77 is suspended")).to_be_visible()
     expect(anna.get_by_role("button", name="Undo")).to_be_visible()
