@@ -38,6 +38,7 @@ let package = Package(
     dependencies: [
         .package(url: "https://github.com/apple/swift-collections", from: "1.6.0"),
         .package(url: "https://github.com/apple/swift-crypto", from: "4.5.2"),
+        .package(url: "https://github.com/apple/swift-log", from: "1.16.2"),
         .package(url: "https://github.com/apple/swift-nio", from: "2.101.2"),
         .package(url: "https://github.com/apple/swift-nio-ssl", from: "2.37.6"),
         .package(url: "https://github.com/apple/swift-certificates", from: "1.21.1"),
@@ -92,7 +93,10 @@ let package = Package(
         module("Queues", ["WebBasics", "TupleSpace"]),
         module(
             "StarlingClient",
-            ["ByteCoding", "InputFiles", "Timeouts", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues"]),
+            [
+                "ByteCoding", "InputFiles", "Timeouts", "ZeroMQ", "Raft", "TupleSpace", "ClientProtocol", "Queues",
+                .product(name: "Logging", package: "swift-log"),
+            ]),
         module("ClusterStatus", ["ByteCoding", "ZeroMQ", "Raft", "TupleSpace"]),
         module(
             "PeerTransport",
