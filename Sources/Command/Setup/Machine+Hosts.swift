@@ -1,6 +1,6 @@
 import WebBasics
 
-/// Where a host leads, as seen from this machine.
+/// Finds out where a host name leads from this machine.
 extension Machine {
     /// Whether the host leads only to the loopback. Debian maps a machine's own name to 127.0.1.1.
     static func meansLoopback(_ host: String) -> Bool {
