@@ -110,6 +110,22 @@ struct SharedBlocklistTests {
         }
     }
 
+    @Test("after a restore, the update of one list does not lift the blocks of a list that the backup lacks")
+    func restored() async throws {
+        try await FederatedMicroblog.use { site in
+            let (one, two) = (SharedList(site: site), SharedList(site: site, address: "https://lists.example/two"))
+            try await one.accept("a.example")
+            try await two.accept("c.example")
+            var lists = try await two.service.read()
+            lists.all[1].applied = nil
+            try await two.service.save(lists, BlogTransaction())
+            #expect(try await one.serve("a.example".utf8).pending != nil)
+            #expect(try await one.rules() == "block a, block c")
+            try await two.accept("c.example")
+            #expect(try await one.serve("a.example".utf8).pending == nil)
+        }
+    }
+
     @Test("one server downloads a list once a day, and another finishes an interrupted change")
     func servers() async throws {
         try await FederatedMicroblog.use { site in

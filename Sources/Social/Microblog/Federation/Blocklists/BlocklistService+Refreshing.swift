@@ -68,9 +68,12 @@ extension BlocklistService {
             throw BlocklistSubscription.Problem.tooLong
         }
         list.skipped = skipped
+        let oldHosts = Set(old.map(\.host))
         // A list that has lost most of its entries may have been cut short.
-        let hasShrunk = Set(old.map(\.host)).subtracting(new.map(\.host)).count * 2 > old.count
-        if list.applied == nil || hasShrunk || !plan.people.isEmpty {
+        let hasShrunk = oldHosts.subtracting(new.map(\.host)).count * 2 > old.count
+        // A restore brings back the rules of lists that are newer than the backup, but not their versions.
+        let removesOthersRules = plan.changes.contains { $0.new == nil && !oldHosts.contains($0.old?.host ?? "") }
+        if list.applied == nil || hasShrunk || removesOthersRules || !plan.people.isEmpty {
             if try await entries(of: list.pending) != new { list.pending = try await store(new) }
         } else {
             if new != old || !plan.changes.isEmpty { list.applied = try await store(new) }
