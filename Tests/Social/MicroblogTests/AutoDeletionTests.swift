@@ -142,6 +142,20 @@ struct AutoDeletionTests {
         }
     }
 
+    @Test("the posts of a suspended user stay until the suspension ends")
+    func suspension() async throws {
+        try await use { world in
+            try await world.post("old")
+            world.time.pass(8 * Self.day)
+            try await world.confirm()
+            for (standing, count) in [(Account.Standing.suspended, 1), (.active, 0)] {
+                _ = try await world.blog.accounts.change("bob", byOperator: "a test", standing: standing)
+                try await world.round()
+                #expect(world.count == count)
+            }
+        }
+    }
+
     @Test("a restore pauses the rule")
     func restore() async throws {
         try await use { world in

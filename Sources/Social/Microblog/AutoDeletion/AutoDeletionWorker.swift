@@ -1,9 +1,9 @@
 import TupleSpace
 
-/// Deletes old posts in rounds. One server claims a round, and its finished claim keeps all servers from the next one for a while.
+/// Deletes old posts in rounds. One server claims a round, and no server starts the next one until that claim has expired.
 ///
-/// The clocks of all servers may be wrong together, and a site may have only one. So each round stores the latest time that the next one may
-/// believe. That time advances at most twice as fast as lease time, which no wall clock moves.
+/// The clocks of all servers may be wrong together, and a site may have only one server. So each round stores a horizon: the latest time
+/// that the next round accepts from the clock. The horizon advances at most twice as fast as lease time, which no wall clock moves.
 struct AutoDeletionWorker: BlogService {
     let database: BlogDatabase
     let posts: PostService

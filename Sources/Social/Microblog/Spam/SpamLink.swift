@@ -16,7 +16,7 @@ struct SpamLink: CustomStringConvertible {
             return nil
         }
         let parts = rest.prefix { $0 != "?" && $0 != "#" }.split { $0 == "/" || $0 == "\\" }
-        // Most texts that have a dot are not links, whatever the reason.
+        // A word without a valid host is ordinary text, so the error does not matter.
         guard let name = parts.first?.split(separator: "@").last,
             let host = try? InstanceName.read(name.removingPercentEncoding ?? String(name))
         else { return nil }

@@ -18,7 +18,7 @@ package struct SpamService: BlogService {
             .tuple?.tuple.fields
     }
 
-    /// - Parameter version: that of the rules which the admin saw; nil if the change fits any rules.
+    /// - Parameter version: the version that the admin saw; nil if the change fits any rules.
     @discardableResult
     package func changeRules(
         from version: Int? = nil, by administrator: Administrator, _ body: (inout SpamRules) throws -> Void
