@@ -129,6 +129,18 @@ struct DecisionTests {
         }
     }
 
+    @Test("of two equal warnings, each is withdrawn by itself")
+    func equalWarnings() async throws {
+        try await TestMicroblog.use(level: FeatureLevels.highest) { test in
+            let decisions = test.microblog.decisions
+            for _ in 1...2 { try await decisions.decide(Measure(.warning, text: "stop"), about: "bob", by: staff) }
+            let ids = try await decisions.decisions(about: "bob", for: staff).map(\.id)
+            for id in ids { try await decisions.withdraw(warning: id, of: "bob", by: staff) }
+            let withdrawn = try await decisions.decisions(about: "bob", for: staff).filter { $0.ended != nil }
+            #expect(ids.count == 2 && withdrawn.map(\.id) == ids)
+        }
+    }
+
     @Test("many deleted posts do not push a warning out of the history")
     func history() async throws {
         try await TestMicroblog.use(level: FeatureLevels.highest) { test in

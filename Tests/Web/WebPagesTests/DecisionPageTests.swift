@@ -126,6 +126,22 @@ struct DecisionPageTests {
         }
     }
 
+    @Test("an approved appeal leaves a later suspension in force, and both sides are told so")
+    func replacedSuspension() async throws {
+        try await MailingSite.use { site in
+            try await site.addAddress(of: site.bob)
+            try await send(site.ada, "/admin/users/bob/suspend", ["reason": "Insults"])
+            _ = try await site.visitor.send(
+                "/login/appeal", [("name", "bob"), ("password", TestBrowser.password), ("comment", "Sorry")])
+            try await send(site.ada, "/admin/users/bob/suspend", ["reason": "Threats"])
+            let decision = try id(try await site.ada.get("/moderation/appeals"), after: "/moderation/appeals/")
+            let notice = "A later decision is still in force."
+            expect(try await send(site.ada, "/moderation/appeals/\(decision)/approve"), has: notice)
+            #expect(try await site.mails().contains { $0.contains(notice) && $0.contains("/login") })
+            expect(try await signIn(site.bob), has: "Threats.", "/login/appeal")
+        }
+    }
+
     @Test("apps limit accounts, notes stay with the staff, and authors learn of deleted posts")
     func limitsAndNotes() async throws {
         try await withClub { alice, bob in

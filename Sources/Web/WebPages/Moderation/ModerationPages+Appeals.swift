@@ -36,11 +36,12 @@ extension ModerationPages {
             routes.on(.post, "/moderation/appeals/:id/\(path)") { context in
                 try await pages.answer(context, needs: .moderator, showing: { try await appealsPage($0, $1, $2) }) {
                     user, form in
-                    try await microblog.decisions.answer(
+                    let isReplaced = try await microblog.decisions.answer(
                         appealOf: Self.recordID(context), isApproved: isApproved, text: form["reason"] ?? "",
                         by: .user(user))
                     let say = WebPages.language(context)
-                    return isApproved ? say("Appeal approved") : say("Appeal rejected")
+                    let text = isApproved ? say("Appeal approved") : say("Appeal rejected")
+                    return isReplaced ? "\(text) · \(say(Decision.replacementNotice))" : text
                 }
             }
         }

@@ -34,11 +34,14 @@ package struct Decision: Equatable, Sendable, Identifiable {
     package var excerpt = ""
     /// The id of the first limit that this one continues.
     var since: UInt64?
+    /// A change finds its tuple by the fields, so two decisions with the same moderator and text must still differ.
+    private var nonce: UInt64?
     /// The fields as they were read. A change fails if the tuple no longer has them.
     private(set) var stored: [Value] = []
 
     init(_ kind: Kind, about name: AccountName, by moderator: AccountName) {
         (self.kind, self.name, self.moderator) = (kind, name, moderator)
+        nonce = UInt64.random(in: 0...UInt64(Int64.max))
     }
 
     package var isInForce: Bool { kind.lasts && ended == nil }
@@ -62,6 +65,9 @@ package struct Decision: Equatable, Sendable, Identifiable {
         }
     }
 
+    /// Follows the answer to an appeal if a later limit or suspension has replaced the decision.
+    package static var replacementNotice: Phrase { Phrase("A later decision is still in force.") }
+
     // MARK: - The tuple
 
     private static let tag = "decision"
@@ -78,6 +84,7 @@ package struct Decision: Equatable, Sendable, Identifiable {
         (text, excerpt) = (entries["text"]?.text ?? "", entries["excerpt"]?.text ?? "")
         (until, ended, since) = (entries["until"]?.id, entries["ended"]?.id, entries["since"]?.id)
         post = entries["post"]?.id.map(TupleID.init)
+        nonce = entries["nonce"]?.id
         appeal = entries["appeal"].flatMap(Appeal.init)
         if case .list(let list)? = entries["rules"] { rules = list.compactMap(CitedRule.init) }
     }
@@ -88,7 +95,7 @@ package struct Decision: Equatable, Sendable, Identifiable {
             "id": number(id.rawValue == 0 ? nil : id.rawValue), "kind": .string(kind.rawValue), "by": .name(moderator),
             "text": .string(text), "rules": .list(rules.map(\.value)), "until": number(until), "ended": number(ended),
             "since": number(since), "post": number(post?.rawValue), "excerpt": post == nil ? nil : .string(excerpt),
-            "appeal": appeal?.value,
+            "appeal": appeal?.value, "nonce": number(nonce),
         ])
         return [.string(Self.tag), .name(name), map]
     }

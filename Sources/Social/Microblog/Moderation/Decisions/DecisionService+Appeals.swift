@@ -57,13 +57,20 @@ extension DecisionService {
     }
 
     /// Answers an appeal, and tells its author. An approval ends the decision, but cannot bring a deleted post back.
-    package func answer(appealOf id: TupleID, isApproved: Bool, text: String, by staff: Administrator) async throws {
+    /// - Returns: whether a later decision of the same kind is in force. It stays, because it may have another reason.
+    @discardableResult
+    package func answer(
+        appealOf id: TupleID, isApproved: Bool, text: String, by staff: Administrator
+    ) async throws -> Bool {
         var transaction = try BlogTransaction(by: staff, atLeast: .moderator)
         var decision = try await decision(id, about: nil)
         _ = try await subject(decision.name, of: staff)
         guard decision.hasOpenAppeal else { throw Self.hasChanged }
         decision.appeal?.state = isApproved ? .approved : .rejected
         decision.appeal?.answer = try ModerationText.checked(text, upTo: BlogLimits.suspensionReasonLength)
+        let isReplaced = try await database.decisionsInForce(decision.kind, about: decision.name).contains {
+            $0.id > id
+        }
         if isApproved, decision.ended == nil {
             try await reactivate(after: decision, in: &transaction)
             decision.ended = clock.now
@@ -73,6 +80,7 @@ extension DecisionService {
             .auditEntry(isApproved ? "approve appeal" : "reject appeal", staff.name, decision.name),
         ])
         try await commit(transaction)
-        await mail(decision)
+        await mail(decision, isReplaced: isReplaced)
+        return isReplaced
     }
 }

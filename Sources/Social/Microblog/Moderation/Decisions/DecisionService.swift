@@ -128,11 +128,13 @@ package struct DecisionService: BlogService {
     }
 
     /// Mails the latest news about a decision, if the person has an address.
-    func mail(_ decision: Decision) async {
-        let isLockedOut = decision.kind == .suspension && decision.isInForce
+    func mail(_ decision: Decision, isReplaced: Bool = false) async {
+        let isLockedOut = decision.kind == .suspension && (decision.isInForce || isReplaced)
+        var sentences = [decision.phrase] + (decision.ended == nil ? decision.terms : [])
+        if isReplaced { sentences.append(Decision.replacementNotice) }
         await database.mail(
             to: decision.name, subject: Phrase("A message from the moderators"),
-            [database.withContact([decision.phrase] + (decision.ended == nil ? decision.terms : []))],
+            [database.withContact(sentences)],
             quoting: decision.appeal?.answer ?? decision.text, path: isLockedOut ? "/login" : "/account/moderation")
     }
 
