@@ -99,7 +99,7 @@ package struct AccessService: BlogService {
 extension Microblog {
     package var access: AccessService { AccessService(database: database) }
 
-    /// The numbers that the site tells everybody. A closed site tells none.
+    /// The public statistics. A closed site reports zeros.
     package var publishedCounts: (accounts: Int, posts: Int, active: Int) {
         access.isClosed ? (0, 0, 0) : site.counts(now: clock.now)
     }

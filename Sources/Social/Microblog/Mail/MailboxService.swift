@@ -89,7 +89,7 @@ package struct MailboxService: BlogService {
             by: .user(user))
     }
 
-    /// The steps that remove an address, end the links that it got, and tell it so.
+    /// The steps that remove an address, end the links that were mailed to it, and send it a notice.
     private func removal(of name: AccountName, by who: AccountName, for new: String? = nil) async throws -> [Transaction
         .Step]
     {

@@ -1,7 +1,7 @@
 import Federation
 import TupleSpace
 
-/// Carries the rules for sign-up and against spam, the staff's need for a second factor, and the subscriptions to blocklists across a restore.
+/// Carries the rules for visitors, for sign-up and against spam, the staff's need for a second factor, and the subscriptions to blocklists across a restore.
 extension RestoreService {
     private static let blocklistKind = "blocklist"
 
@@ -13,6 +13,17 @@ extension RestoreService {
         let settings = [signUp, spam?.rules.fields, needsFactor ? StaffFactorRule.requirement : nil].compactMap { $0 }
         let lists = try await subscriptions()?.all ?? []
         return settings + lists.map { [Value.string(Self.blocklistKind), .string($0.address)] }
+    }
+
+    /// Closes the site before its index is built, because visitors could read its tuples meanwhile. In case of doubt, the restore decides later.
+    func repeatAccessEarly(of later: LatestState, restoredAt restored: UInt64) async throws {
+        guard later.access != .open else { return }
+        // If the backup is newer than the state, an admin may have opened the site in between.
+        let newest = try await database.audit(limit: 1, before: clock.firstID(at: restored)).first
+        if let newest, clock.time(of: newest.id) > later.time { return }
+        // Closing changes the policies, and `renewPolicies` upgrades only unchanged ones.
+        for (space, former) in BlogPolicies.former where try await admin.policy(of: space).policy == former { return }
+        try await AccessService(database: database).restore(later.access)
     }
 
     func repeatSafeguards(of later: LatestState, beside now: LatestState) async throws {

@@ -33,11 +33,14 @@ package struct RestoreService: BlogService {
         let tokens = try await tokensOfBackup(restored)
         try await MailQueue(database: database).dropMails(ofBackupRestoredAt: restored.time)
         try await sessions.secondFactors.beginRestore(restored)
+        let later = try await laterState(of: restored)
+        if let later { try await repeatAccessEarly(of: later, restoredAt: restored.time) }
         var factors: [String: SecondFactors] = [:]
         // The index of a large site takes some minutes, and does not tell when it is complete.
         while !index.isComplete { try await Task.sleep(for: .milliseconds(200)) }
-        if let later = laterState(of: restored) {
+        if var later {
             let now = try await latestState()
+            later.dropCredentials(exceptOf: accountKeys(existingAt: max(restored.time, later.time)))
             // A backup that is newer than the other state has nothing to learn from it.
             if now.isOlder(than: later, restoredAt: restored.time, clock) {
                 try await AccessService(database: database).restore(later.access)
@@ -88,11 +91,16 @@ package struct RestoreService: BlogService {
     }
 
     /// The state from after the backup; nil if the restore has none that is valid.
-    private func laterState(of restored: RestoredData) -> LatestState? {
-        guard let secret = database.knownSecret, !restored.later.isEmpty else { return nil }
-        if let later = LatestState(restored.later, secret) { return later }
+    private func laterState(of restored: RestoredData) async throws -> LatestState? {
+        guard !restored.later.isEmpty else { return nil }
+        if let later = LatestState(restored.later, try await database.clusterSecret()) { return later }
         log.record(InvalidState(), failingTo: "use the latest state for the restore")
         return nil
+    }
+
+    /// The keys of the accounts that already existed at this time.
+    private func accountKeys(existingAt time: UInt64) -> Set<String> {
+        index.read { state in Set(state.accounts.values.filter { clock.time(of: $0.id) <= time }.map(\.name.key)) }
     }
 
     /// The keys of accounts whose password was set after this time: just before the backup, by an earlier attempt, or by
@@ -244,6 +252,13 @@ package struct RestoreService: BlogService {
 }
 
 extension LatestState {
+    /// If the backup lacks an account, somebody else may sign up with its name during the restore. The new account must not inherit the sessions
+    /// and second factors of the lost one.
+    fileprivate mutating func dropCredentials(exceptOf keys: Set<String>) {
+        sessions = sessions.filter { keys.contains($0.value.name.key) }
+        factors = factors.filter { keys.contains($0.key) }
+    }
+
     /// Whether nothing here is newer than the other state, except for what came after the restore.
     fileprivate func isOlder(than later: LatestState, restoredAt restored: UInt64, _ clock: ClusterClock) -> Bool {
         func isNewer(_ id: TupleID) -> Bool {

@@ -42,7 +42,6 @@ extension SecondFactorService {
         guard try await restoreProgress(.linearizable) == .running else { return }
         let saved = try await all(.linearizable)
         for (key, old) in saved.merging(later, uniquingKeysWith: { saved, _ in saved }) {
-            // The account may be newer than the backup. Whoever takes its name must not inherit its factors.
             guard let account = try await database.currentAccount(AccountName(key)) else { continue }
             var (next, steps) = (old, [Transaction.Step]())
             if let newer = later[key], newer.version >= old.version {

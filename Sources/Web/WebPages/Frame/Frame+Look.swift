@@ -12,7 +12,6 @@ extension Frame {
             (style, digest) = (theme.style, theme.digest)
             (light, dark) = (theme.light.paper.text, theme.dark.paper.text)
         }
-
     }
 
     /// A picture of the site.
