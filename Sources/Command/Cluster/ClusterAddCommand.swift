@@ -99,6 +99,7 @@ struct ClusterAddCommand: AsyncParsableCommand {
                     // A server that has just started reports the others as reachable before it has heard their versions.
                     if member.version != nil { return nil }
                 }
+                // Only a later status shows whether the member answers.
                 try await Task.sleep(for: ClusterStatus.renewedEvery)
                 continue
             }
@@ -121,6 +122,7 @@ struct ClusterAddCommand: AsyncParsableCommand {
                 isTold = true
                 Terminal.progress("waiting for server \(name) to ask: start it with `starling serve --join …`\n")
             }
+            // Servers do not tell clients when a server asks to join.
             try await Task.sleep(for: ClusterStatus.renewedEvery)
         }
     }
@@ -186,6 +188,7 @@ struct Promotion {
                 toldAt = clock.now
                 Terminal.progress("\(progress(member))\n")
             }
+            // Servers do not tell clients of a promotion.
             try await Task.sleep(for: ClusterStatus.renewedEvery)
         }
     }

@@ -85,6 +85,7 @@ private struct PictureWait {
                 toldAt = ContinuousClock.now
                 Terminal.progress("\(sentence)\n")
             }
+            // Servers do not tell clients when pictures arrive.
             try await Task.sleep(for: ClusterStatus.renewedEvery)
         }
     }

@@ -40,6 +40,7 @@ struct ClusterWatchCommand: AsyncParsableCommand {
                     let status = try text.map { try ClusterStatus.read($0) }
                     for line in watched.news(status, trouble) { Terminal.line(line) }
                 }
+                // Servers do not tell clients when their status changes.
                 try await Task.sleep(for: .milliseconds(Int64(interval * 1_000)))
             }
         }

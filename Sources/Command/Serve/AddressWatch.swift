@@ -13,7 +13,7 @@ struct AddressWatch: Sendable {
     let plan: ServePlan
     let server: Server
 
-    /// This file exists while the server announces an address that it chose itself. It goes back if the machine gets the former one again.
+    /// This file exists while the server announces an address that it chose itself. The server moves back if the machine regains its former address.
     private var mark: String { plan.configuration.dataDirectory + "/moved" }
     private var isAlone: Bool { server.status.cluster.members.map(\.id) == [server.node] }
     private var current: ServerAddresses? {
@@ -32,6 +32,7 @@ struct AddressWatch: Sendable {
     /// Runs until the task is cancelled, or the server must start again to listen at another address.
     func run() async {
         if let announced = plan.announced { await announce(announced) }
+        // Poll, because the check depends on the machine's addresses and on the members, and the server reports changes of neither.
         repeat {
             guard plan.announced == nil, isAlone else { continue }
             if plan.replacement(for: plan.peer) != nil { return }
@@ -92,7 +93,8 @@ extension ServePlan {
         log.warn("\(lost.name): this machine no longer has the address \(lost.host), so the server listens at \(peer)")
     }
 
-    /// The host to listen at instead of a lost one. It never opens the server to a further network: the address of a VPN may just be late.
+    /// The host to listen at instead of a lost one. It is in the same network, unless the pages are open to all networks anyway: the lost address
+    /// may belong to a VPN that starts late.
     /// - Returns: nil if the machine has the address, or if the server never had it, as after a typing error.
     fileprivate func replacement(for address: ListenAddress) -> String? {
         guard announced == nil, lostAddress != nil || address.host == ServerAddresses(configuration.plan.own).host,

@@ -66,6 +66,7 @@ struct AcmeAnswerCommand: AsyncParsableCommand {
             {
                 return
             }
+            // The server may still be starting or lack a leader, and only another request shows when that ends.
             try await Task.sleep(for: .milliseconds(200))
         }
         throw CLIError(

@@ -86,6 +86,7 @@ struct JoinTarget {
                 return false
             }
             if isMember { return }
+            // The member does not tell clients when a server asks to join.
             try await Task.sleep(for: .milliseconds(300))
         }
         throw CLIError(

@@ -49,6 +49,7 @@ struct Service {
             let status = state["StatusText"] ?? ""
             if !status.isEmpty, status != said { Terminal.progress("  \(status)\n") }
             said = status
+            // `systemctl` cannot wait for a change of the unit's status text.
             try await Task.sleep(for: .milliseconds(200))
         }
     }

@@ -136,12 +136,13 @@ struct SetupRun {
         try noteMember()
     }
 
-    /// Whether the cluster reaches this new member within 20 seconds. In doubt it does, because the answer decides about a removal.
+    /// Whether the cluster reaches this new member within 20 seconds. Also true if the member does not answer, because false leads to its removal.
     private func isReached(_ own: ServerPlan) async -> Bool {
         for _ in 0..<100 {
             guard let status = try? await plan.ownServer(own).withClient({ try await $0.clusterStatus() }),
                 status.leader == nil, status.members.isEmpty
             else { return true }
+            // The server does not tell clients when it first hears from the leader.
             try? await Task.sleep(for: .milliseconds(200))
         }
         return false

@@ -112,6 +112,7 @@ struct ListedStart: Sendable {
                 told = reasons
                 probes.report(reasons.joined(separator: "; "))
             }
+            // Each decision needs new answers, and a server that starts notifies nobody.
             try await Task.sleep(for: .milliseconds(500))
         }
     }

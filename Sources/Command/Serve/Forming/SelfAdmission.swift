@@ -26,6 +26,7 @@ struct SelfAdmission: Sendable {
             }
             if let obstacle, obstacle != told { log.warn("this server is not a member yet: \(obstacle)") }
             told = obstacle
+            // Servers do not tell clients when their status changes.
             try? await Task.sleep(for: .milliseconds(300))
         }
         let listed = start.names.all.map(\.server.name)
