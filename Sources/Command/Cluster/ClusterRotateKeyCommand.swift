@@ -30,12 +30,18 @@ struct ClusterRotateKeyCommand: AsyncParsableCommand {
     @OptionGroup var connection: ConnectionOptions
 
     func run() async throws {
+        let settings = try connection.settings()
+        guard settings[.clusterServers] == nil else {
+            throw CLIError(
+                .wrongUsage,
+                "nothing was changed: the servers of \(settings.place(of: .clusterServers)) derive their keys from their secret, and would not start with another key"
+            )
+        }
         let path = UserDirectories.expanded(plan)
         let present = try ServerPlan.read(from: path)
         guard present.name == name else {
             throw CLIError(.wrongUsage, "\(plan) is the plan of server \(present.name), not of \(name)")
         }
-        let settings = try connection.settings()
         var address = try ClusterAddress(settings, as: .operator)
         address.alsoTry(present.keys.publicKey)
         let timeout = address.timeout

@@ -10,13 +10,17 @@ import ZeroMQ
 /// Finds or makes the plan of a server.
 enum PlanSource {
     /// Reads the file from `--plan`, or the one that a server keeps with its data after it has joined.
-    static func read(_ path: String, name: String) throws(CLIError) -> ServerPlan {
-        let plan: ServerPlan
+    static func read(_ path: String) throws(CLIError) -> ServerPlan {
         do throws(InputError) {
-            plan = try ServerPlan.read(from: path)
+            return try ServerPlan.read(from: path)
         } catch {
             throw CLIError(.failed, "the plan is not usable: \(error)\n`starling cluster plan` makes plan files.")
         }
+    }
+
+    /// Reads a plan file, and refuses that of another server.
+    static func read(_ path: String, name: String) throws(CLIError) -> ServerPlan {
+        let plan = try read(path)
         guard plan.name == name else {
             throw CLIError(
                 .wrongUsage,

@@ -22,6 +22,25 @@ import Testing
             Settings(flags: flags.merging(more) { $1 }, config: nil, environment: ["HOME": directory.path]))
     }
 
+    private func serve(
+        _ number: Int, of listed: ClosedRange<Int>, _ base: Int, data: String? = nil, flags: [String] = [],
+        secret: String = ListedStartTests.secret
+    ) throws -> RunningProgram {
+        let list = listed.map { "s\($0)=127.0.0.1:\(base + $0)" }.joined(separator: ",")
+        return try RunningProgram(
+            ["serve", "--name", "s\(number)", "--data", data ?? "s\(number)", "--cluster-servers", list] + flags,
+            in: directory, environment: ["STARLING_CLUSTER_SECRET": secret, "STARLING_SETUP_SECRET": "sesame"])
+    }
+
+    private func waitUntilOK(_ path: String, at port: Int) async throws {
+        for _ in 0..<900 {
+            if Ports.ask(path, port: port).hasPrefix("HTTP/1.1 200") { return }
+            // The server is another process, and does not log when it becomes ready.
+            try await Task.sleep(for: .milliseconds(100))
+        }
+        throw DidNotEnd(description: Ports.ask(path, port: port))
+    }
+
     @Test("Only the first server founds a cluster, and only if all others say that they are empty")
     func founding() throws {
         let names = try names()
@@ -74,19 +93,10 @@ import Testing
     @Test("Three servers form a cluster, and the founder returns as a new member after it lost its data")
     func forming() async throws {
         let base = Ports.base(for: 3)
-        let list = (0..<3).map { "s\($0)=127.0.0.1:\(base + $0)" }.joined(separator: ",")
         func start(_ number: Int, secret: String = Self.secret) throws -> RunningProgram {
-            try RunningProgram(
-                ["serve", "--name", "s\(number)", "--data", "s\(number)", "--cluster-servers", list], in: directory,
-                environment: ["STARLING_CLUSTER_SECRET": secret])
+            try serve(number, of: 0...2, base, secret: secret)
         }
-        func ready(_ number: Int) async throws {
-            for _ in 0..<900 {
-                if Ports.ask("/readyz", port: base + 40 + number).hasPrefix("HTTP/1.1 200") { return }
-                try await Task.sleep(for: .milliseconds(100))
-            }
-            throw DidNotEnd(description: Ports.ask("/readyz", port: base + 40 + number))
-        }
+        func ready(_ number: Int) async throws { try await waitUntilOK("/readyz", at: base + 40 + number) }
         var servers = [try start(0), try start(1), try start(2, secret: Self.secret + "x")]
         defer { for server in servers { server.kill() } }
         try await servers[2].waitUntil(says: "the same STARLING_CLUSTER_SECRET", times: 2)
@@ -108,5 +118,96 @@ import Testing
         #expect(servers[0].said.contains("joins it as a new member"))
         #expect(
             try await Program.run(["tuple", "read", "notes", "[null]"] + client, in: directory).output.contains("kept"))
+    }
+
+    @Test("A second server with the same name writes nothing, and joins once its name is corrected")
+    func wrongName() async throws {
+        let base = Ports.base(for: 2)
+        let first = try serve(0, of: 0...0, base)
+        defer { first.kill() }
+        try await waitUntilOK("/readyz", at: base + 40)
+        let ports = [("--peer", 1), ("--client", 21), ("--http", 41)].flatMap { [$0.0, "127.0.0.1:\(base + $0.1)"] }
+        var second = try serve(0, of: 0...0, base, data: "s1", flags: ports)
+        defer { second.kill() }
+        try await second.waitUntil(says: "does not lead to this server: correct --name", within: 30)
+        #expect(PlanSource.isEmpty("\(directory.path)/s1"))
+        second.kill()
+        second = try serve(1, of: 0...1, base)
+        try await waitUntilOK("/readyz", at: base + 41)
+    }
+
+    @Test("Data is refused under another name or secret, and does not count as empty without its identity")
+    func keptData() throws {
+        let (own, data) = (try names().own, directory.path)
+        let plan = ServerPlan(cluster: ClusterID(1), name: "a", keys: own.keys, servers: [own.server], operators: [])
+        try plan.write(to: PlanSource.pathOfJoined(data))
+        #expect(try ListedStart.keptPlan(names(), in: data) == nil)
+        try FileManager.default.createDirectory(atPath: data + "/restored-accepted", withIntermediateDirectories: false)
+        #expect(try ListedStart.keptPlan(names(), in: data)?.cluster == plan.cluster)
+        let mistakes: [(Setting, String, String)] = [
+            (.name, "b", "correct --name"), (.clusterSecret, Self.secret + "x", "give the original secret"),
+        ]
+        for (setting, value, part) in mistakes {
+            let error = #expect(throws: CLIError.self) { try ListedStart.keptPlan(names([setting: value]), in: data) }
+            #expect(error?.text.contains(part) == true, "\(value)")
+        }
+    }
+
+    @Test("A server warns if a listed server belongs to another cluster")
+    func twoClusters() async throws {
+        let base = Ports.base(for: 2)
+        var servers = [try serve(0, of: 0...0, base), try serve(1, of: 1...1, base)]
+        defer { for server in servers { server.kill() } }
+        for number in 0...1 { try await waitUntilOK("/readyz", at: base + 40 + number) }
+        servers[0].kill()
+        servers[0] = try serve(0, of: 0...1, base)
+        try await servers[0].waitUntil(says: "server s1 of --cluster-servers belongs to cluster", within: 30)
+    }
+
+    @Test("The key of a listed server cannot be rotated")
+    func rotation() async throws {
+        let result = try await Program.run(
+            ["cluster", "rotate-key", "a", "--plan", "plan.json"], in: directory,
+            environment: ["STARLING_CLUSTER_SERVERS": "a=127.0.0.1:7440"])
+        #expect(result.code == 2 && result.errors.contains("derive their keys"), "\(result.errors)")
+    }
+
+    @Test("A list of one server restores a backup, and then grows")
+    func restoring() async throws {
+        let (base, backups) = (Ports.base(for: 2), ["--backups", "safe"])
+        var first = try serve(0, of: 0...0, base)
+        defer { first.kill() }
+        try await waitUntilOK("/readyz", at: base + 40)
+        let files = ["--client-file", "s0/client.json", "--operator-file", "s0/plan.json"]
+        let made = try await Program.run(
+            ["admin", "user", "create", "ann", "--role", "admin"] + files, in: directory,
+            input: "four candles under a piano\n")
+        try #require(made.code == 0, "\(made.errors)")
+        first.send(SIGTERM)
+        #expect(try await first.end() == 0)
+        first = try serve(0, of: 0...0, base, flags: backups)
+        try await first.waitUntil(says: "is complete, with 0 new pictures")
+        first.kill()
+        try FileManager.default.removeItem(atPath: "\(directory.path)/s0")
+
+        first = try serve(0, of: 0...0, base, flags: backups)
+        try await waitUntilOK("/readyz", at: base + 40)
+        let saved = try FileManager.default.contentsOfDirectory(atPath: "\(directory.path)/safe")
+        let backup = try #require(saved.first { $0.hasSuffix(".snapshot") })
+        let form = ["-d", "secret=sesame", "--data-urlencode", "backup=\(backup)"]
+        _ = try await Program.run(
+            at: "/usr/bin/curl", form + ["-s", "--noproxy", "*", "http://127.0.0.1:\(base + 40)/setup/restore"],
+            in: directory)
+        try await first.waitUntil(says: "the restored backup is in")
+        try await waitUntilOK("/readyz", at: base + 40)
+        first.kill()
+
+        first = try serve(0, of: 0...1, base)
+        let second = try serve(1, of: 0...1, base)
+        defer { second.kill() }
+        try await waitUntilOK("/readyz", at: base + 41)
+        let users = try await Program.run(
+            ["admin", "user", "list", "--servers", "127.0.0.1:\(base + 21)"] + files, in: directory)
+        #expect(users.output.contains("ann"), "\(users.errors)")
     }
 }

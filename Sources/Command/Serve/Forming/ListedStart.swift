@@ -74,7 +74,13 @@ struct ListedStart: Sendable {
                 "the data directory \(data) cannot be read, or has files that were not made with \(names.listSetting): start its server with --plan as before, or give an empty directory with --data"
             )
         }
-        let plan = try PlanSource.read(path, name: names.own.server.name)
+        let plan = try PlanSource.read(path)
+        guard plan.name == names.own.server.name else {
+            throw CLIError(
+                .wrongUsage,
+                "the data in \(data) belongs to server \(plan.name), not to \(names.own.server.name): correct \(names.nameSetting), or give this server its own data directory. Nothing was changed."
+            )
+        }
         guard plan.keys == names.own.keys else {
             throw CLIError(
                 .wrongUsage,
@@ -104,7 +110,7 @@ struct ListedStart: Sendable {
     private func decide() async throws -> ClusterStatus? {
         var told: [String] = []
         while true {
-            switch await RollCall.take(names).decision {
+            switch await nextDecision() {
             case .found: return nil
             case .join(let status): return status
             case .wait(let reasons):
@@ -115,6 +121,14 @@ struct ListedStart: Sendable {
             // Each decision needs new answers, and a server that starts notifies nobody.
             try await Task.sleep(for: .milliseconds(500))
         }
+    }
+
+    /// The data directory keeps the server's name for good. So the server first checks that the address of this name leads to an empty server.
+    private func nextDecision() async -> RollCall.Decision {
+        let decision = await RollCall.take(names).decision
+        if case .wait = decision { return decision }
+        guard await names.own.ask() == .empty(list: names.text) else { return .wait(reasons: [names.wrongAddress]) }
+        return decision
     }
 
     /// The founder's plan lists only itself, and the plans of the others list all. So a restart knows whether the server founds or joins.

@@ -29,13 +29,25 @@ struct SelfAdmission: Sendable {
             // Servers do not tell clients when their status changes.
             try? await Task.sleep(for: .milliseconds(300))
         }
+        if !Task.isCancelled { await checkList() }
+        return false
+    }
+
+    /// Warns if the list does not match this server's cluster.
+    private func checkList() async {
         let listed = start.names.all.map(\.server.name)
         for member in server.status.cluster.members where !listed.contains(member.name) {
             log.warn(
                 "the member \(member.name) is missing from \(start.names.listSetting), so empty servers would not ask it for the site's data: add it, or run `starling cluster remove \(member.name)`"
             )
         }
-        return false
+        // After a restore or a recovery, servers that kept their data go on as the former cluster.
+        for case (let name, .running(let status)) in await RollCall.take(start.names).answers
+        where status.id != server.cluster {
+            log.warn(
+                "server \(name) of \(start.names.listSetting) belongs to cluster \(status.id), and this one to \(server.cluster), so they serve different sites: stop the servers of the unwanted cluster, and empty their data directories"
+            )
+        }
     }
 
     /// Requests the next change.
@@ -45,8 +57,7 @@ struct SelfAdmission: Sendable {
         let own = start.names.own
         // A second server with the same name must not displace the real one, even while that one is down.
         guard case .running(let found) = await own.ask(), found.server == server.name, found.members.isEmpty else {
-            return
-                "\(own.server.clientAddress) does not lead to this server: correct its name, or \(start.names.listSetting)"
+            return start.names.wrongAddress
         }
         guard let former = status.members.first(where: { $0.name == server.name }) else {
             var member = own.server.member(id: server.node)

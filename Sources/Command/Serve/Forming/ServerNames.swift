@@ -18,7 +18,8 @@ struct ServerNames: Sendable {
     /// In order of name.
     let all: [Entry]
     let own: Entry
-    /// How the user has set the list and the secret, for messages.
+    /// How the user has set the name, the list and the secret, for messages.
+    let nameSetting: String
     let listSetting: String
     let secretSetting: String
 
@@ -27,11 +28,16 @@ struct ServerNames: Sendable {
     var founder: String { all[0].server.name }
     /// The list in a form that is equal at all servers that agree on it.
     var text: String { all.map { "\($0.server.name)=\($0.server.peerAddress)" }.joined(separator: ",") }
+    /// The message of a server that does not find itself at its listed address.
+    var wrongAddress: String {
+        "\(own.server.clientAddress) does not lead to this server: correct \(nameSetting) or \(listSetting)"
+    }
 
     init(_ settings: Settings) throws(CLIError) {
         let placements = try Self.placements(settings)
         let (secret, setting) = try Self.secret(settings)
         (listSetting, secretSetting) = (settings.place(of: .clusterServers), settings.place(of: setting))
+        nameSetting = settings.place(of: .name)
         var all: [Entry] = []
         for place in placements {
             let key = SHA256.authenticationCode(of: Array("starling server key 1 \(place.name)".utf8), key: secret)
