@@ -158,12 +158,7 @@ struct ServeCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        // Makes glibc return the memory of pictures and other large bodies to the system as soon as it is free. By default, glibc keeps such blocks
-        // after the first one: a server that had received 10 GB of pictures kept 140 MB.
-        mallopt(M_MMAP_THRESHOLD, 1 << 20)
-        // Otherwise, glibc returns the memory of each answer of some KiB, and asks for it again for the next one. That was a tenth of the work for a
-        // timeline. `ServerMemory` returns what is free after a while.
-        mallopt(M_TRIM_THRESHOLD, 1 << 20)
+        ServerMemory.tuneAllocator()
         ServerMemory.spareAddresses()
         let settings = try Settings(
             flags: [

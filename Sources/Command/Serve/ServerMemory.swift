@@ -58,6 +58,17 @@ enum ServerMemory {
         return UInt64(limit.rlim_cur)
     }
 
+    static func tuneAllocator() {
+        // Makes glibc return the memory of pictures and other large bodies to the system as soon as it is free. By default, glibc keeps such blocks
+        // after the first one: a server that had received 10 GB of pictures kept 140 MB.
+        mallopt(M_MMAP_THRESHOLD, 1 << 20)
+        // Otherwise, glibc returns the memory of each response of some KiB, and asks for it again for the next one. That was a tenth of the work for a
+        // timeline. The server returns free memory itself after a while.
+        mallopt(M_TRIM_THRESHOLD, 1 << 20)
+        // glibc merges its fast bins before it allocates 1 KiB or more, as every request does. That costs more than the bins save.
+        mallopt(M_MXFAST, 0)
+    }
+
     /// Reduces the address space that glibc reserves: 64 MiB for each thread that allocates, more than a gigabyte in total. If `ulimit -v` limits the
     /// address space, none would be left for tuples.
     static func spareAddresses() {

@@ -11,6 +11,7 @@ import Zlib
 enum Compression {
     /// A shorter response fits into one packet anyway. A longer one would take too much time.
     private static let bytes = 1_000...(2 << 20)
+    private static let vary = CollectionOfOne(HTTPField(name: .vary, value: "Accept-Encoding"))
     private static let types = [
         "application/json", "text/javascript", "image/svg+xml", "text/html", "application/atom+xml",
         "application/rss+xml", "application/activity+json",
@@ -27,7 +28,7 @@ enum Compression {
     /// headers as 200 (RFC 9110, 15.4.5) without any content.
     static func addCacheHeaders(to response: inout Response) {
         guard [.ok, .notModified].contains(response.status), isPackable(response) else { return }
-        response.headers.append(HTTPField(name: .vary, value: "Accept-Encoding"))
+        response.headers.add(vary)
         // Different bytes need a different strong tag (RFC 9110, 8.8.1). A weak tag stands for all forms of the same content.
         if let tag = response.headers[.eTag], tag.hasPrefix("\"") { response.headers[.eTag] = "W/" + tag }
     }

@@ -81,7 +81,9 @@ package struct RequestContext: Sendable {
     /// Lets the client send its body. Call this before you read the body.
     /// - Throws: 413 if the client announces more than `limit` bytes, so that it need not send them in vain.
     package func letBodyCome(upTo limit: Int) async throws(APIError) {
-        if let length = request.headers[.contentLength].flatMap({ Int($0) }), length > limit { throw .tooLarge(limit) }
+        if let length = request.headers.single(.contentLength).flatMap({ Int($0) }), length > limit {
+            throw .tooLarge(limit)
+        }
         if request.head.expectsContinue { await connection.sayContinue() }
     }
 
