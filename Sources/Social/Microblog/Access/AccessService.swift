@@ -34,7 +34,7 @@ package struct AccessService: BlogService {
         do {
             try await database.commit(transaction)
         } catch let failure as Failure where failure.code == .statementFailed {
-            throw BlogError(.conflict, "This has just been changed. Check it and try again.")
+            throw BlogError.justChanged
         }
     }
 

@@ -78,7 +78,7 @@ extension AccountService {
     package func approve(_ applicant: Applicant, by staff: Administrator) async throws -> Account {
         var transaction = try BlogTransaction(by: staff, atLeast: .moderator)
         guard let hash = try await sessions.password(ofApplicant: applicant.name) else {
-            throw DecisionService.hasChanged
+            throw BlogError.justChanged
         }
         var account = applicant.account
         transaction.add(.take(space: BlogSpaces.credentials, .init(exactly: applicant.credential(hash))))
@@ -106,6 +106,6 @@ extension AccountService {
         transaction.federate(.nothing)
         do {
             return try await database.commit(transaction)
-        } catch let failure as Failure where failure.code == .statementFailed { throw DecisionService.hasChanged }
+        } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
     }
 }

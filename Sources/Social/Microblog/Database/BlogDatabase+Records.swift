@@ -94,7 +94,7 @@ extension BlogDatabase {
                 return thing
             } catch let failure as Failure where failure.code == .statementFailed { continue }
         }
-        throw BlogError(.conflict, "This has just been changed. Check it and try again.")
+        throw BlogError.justChanged
     }
 
     private func kept<Thing: ChangeableRecord>(

@@ -47,4 +47,5 @@ package struct BlogError: Error, Equatable, Sendable, CustomStringConvertible {
     /// The words that clients know for a missing list, filter or similar record.
     static let noRecord = BlogError(.notFound, "Record not found")
     static let noAccount = BlogError(.notFound, "There is no such account.")
+    static let justChanged = BlogError(.conflict, "This has just been changed. Check it and try again.")
 }

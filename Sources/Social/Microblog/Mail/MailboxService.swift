@@ -81,7 +81,9 @@ package struct MailboxService: BlogService {
 
     /// - Parameter getsStaffMail: nil to leave this unchanged.
     package func choose(_ language: Language, getsStaffMail: Bool?, for user: SignedInUser) async throws {
-        guard var mailbox = try await queue.mailbox(Mailbox.template(of: user.name)) else { throw Self.changed }
+        guard var mailbox = try await queue.mailbox(Mailbox.template(of: user.name)) else {
+            throw BlogError.justChanged
+        }
         (mailbox.language, mailbox.getsStaffMail) = (language.code, getsStaffMail ?? mailbox.getsStaffMail)
         let former = Mailbox.template(of: user.name, address: mailbox.address)
         try await commit(
@@ -110,11 +112,9 @@ package struct MailboxService: BlogService {
         return try await steps + queue.steps(toSend: letter, to: former)
     }
 
-    private static let changed = BlogError(.conflict, "This has just been changed. Check it and try again.")
-
     private func commit(_ steps: [Transaction.Step], by who: Administrator) async throws {
         do {
             try await database.commit(BlogTransaction(by: who, atLeast: .user, steps))
-        } catch let failure as Failure where failure.code == .statementFailed { throw Self.changed }
+        } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
     }
 }

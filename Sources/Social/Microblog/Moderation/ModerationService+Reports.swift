@@ -159,7 +159,7 @@ extension ModerationService {
         guard user.role >= .moderator else { throw BlogError.needs(.moderator) }
         // If the reporter has added something meanwhile, the report has another id.
         guard let report = try await report(id) else {
-            throw BlogError(.conflict, "This has just been changed. Check it and try again.")
+            throw BlogError.justChanged
         }
         try checkReports(about: report.name, by: user)
         try await resolve(report, by: user)

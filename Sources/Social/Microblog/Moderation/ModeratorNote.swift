@@ -49,7 +49,7 @@ extension DecisionService {
 
     package func deleteNote(_ id: TupleID, about name: AccountName, by user: SignedInUser) async throws {
         guard let note = try await notes(about: name, for: .user(user)).first(where: { $0.id == id }) else {
-            throw Self.hasChanged
+            throw BlogError.justChanged
         }
         guard note.canBeDeleted(by: user) else { throw BlogError.needs(.admin) }
         let steps: [Transaction.Step] = [

@@ -126,7 +126,7 @@ extension PostService {
                 try await database.catchUp(.local)
             }
         }
-        throw BlogError(.conflict, "This has just been changed. Check it and try again.")
+        throw BlogError.justChanged
     }
 
     /// Whether the post's tuple still exists, whatever its content.

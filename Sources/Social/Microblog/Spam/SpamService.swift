@@ -145,7 +145,3 @@ package struct SpamService: BlogService {
             .flatMap { RemotePerson($0.tuple.fields) }.map { Account($0, here: nil, nil) }
     }
 }
-
-extension BlogError {
-    static let justChanged = BlogError(.conflict, "This has just been changed. Check it and try again.")
-}

@@ -82,7 +82,7 @@ extension FederationAdmin {
             }
             if let new = try await self.rule(for: host) { return new }
         }
-        throw BlogError(.conflict, "This has just been changed. Check it and try again.")
+        throw BlogError.justChanged
     }
 
     package func removeRule(for host: String, by user: SignedInUser) async throws {

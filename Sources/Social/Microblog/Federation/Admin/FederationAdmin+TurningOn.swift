@@ -72,7 +72,7 @@ extension FederationAdmin {
                 // A server or another admin changed the setting.
             }
         }
-        throw BlogError(.conflict, "This has just been changed. Check it and try again.")
+        throw BlogError.justChanged
     }
 
     /// The setting gets a new tuple, because the tuple's id tells since when it holds.

@@ -65,7 +65,7 @@ extension DecisionService {
         var transaction = try BlogTransaction(by: staff, atLeast: .moderator)
         var decision = try await decision(id, about: nil)
         _ = try await subject(decision.name, of: staff)
-        guard decision.hasOpenAppeal else { throw Self.hasChanged }
+        guard decision.hasOpenAppeal else { throw BlogError.justChanged }
         decision.appeal?.state = isApproved ? .approved : .rejected
         decision.appeal?.answer = try ModerationText.checked(text, upTo: BlogLimits.suspensionReasonLength)
         let isReplaced = try await database.decisionsInForce(decision.kind, about: decision.name).contains {

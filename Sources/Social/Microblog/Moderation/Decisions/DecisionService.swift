@@ -66,7 +66,7 @@ package struct DecisionService: BlogService {
     package func reimpose(_ id: TupleID, on name: AccountName, by staff: Administrator) async throws {
         let account = try await subject(name, of: staff)
         let former = try await decision(id, about: account.name)
-        guard former.kind.lasts, former.until ?? .max > clock.now else { throw Self.hasChanged }
+        guard former.kind.lasts, former.until ?? .max > clock.now else { throw BlogError.justChanged }
         var decision = Decision(former.kind, about: account.name, by: staff.name)
         (decision.text, decision.rules, decision.until) = (former.text, former.rules, former.until)
         _ = try await impose(decision, on: account, by: staff)
@@ -165,7 +165,7 @@ package struct DecisionService: BlogService {
     /// Takes a warning back. The person's list shows it as withdrawn.
     package func withdraw(warning id: TupleID, of name: AccountName, by staff: Administrator) async throws {
         let warning = try await decision(id, about: subject(name, of: staff).name)
-        guard warning.kind == .warning, warning.ended == nil else { throw Self.hasChanged }
+        guard warning.kind == .warning, warning.ended == nil else { throw BlogError.justChanged }
         var transaction = try BlogTransaction(
             by: staff, atLeast: .moderator, [.auditEntry("withdraw warning", staff.name, warning.name)])
         transaction.end([warning], at: clock.now)
@@ -182,8 +182,6 @@ package struct DecisionService: BlogService {
     }
 
     // MARK: - Checks
-
-    static let hasChanged = BlogError(.conflict, "This has just been changed. Check it and try again.")
 
     func requireUpgrade(for staff: Administrator) async throws {
         try database.requireFeatureLevel9()
@@ -220,7 +218,7 @@ package struct DecisionService: BlogService {
     func commit(_ transaction: BlogTransaction) async throws {
         do {
             try await database.commit(transaction)
-        } catch let failure as Failure where failure.code == .statementFailed { throw Self.hasChanged }
+        } catch let failure as Failure where failure.code == .statementFailed { throw BlogError.justChanged }
     }
 }
 
