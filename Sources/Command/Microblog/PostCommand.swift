@@ -96,7 +96,7 @@ struct PostCommand: AsyncParsableCommand {
         }
     }
 
-    /// The number of characters that a post may have. Only the site's pages tell, and they are asked only for a long text.
+    /// The number of characters that a post may have. The site's own limit costs an HTTP request, so it is fetched only for a long text.
     private func limit(for text: String) async -> Int {
         let usual = Site.postLengths.lowerBound
         guard PostRules.length(of: text) > usual else { return usual }

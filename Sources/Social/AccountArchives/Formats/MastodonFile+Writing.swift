@@ -96,7 +96,7 @@ extension MastodonFile {
         of post: AccountExport.Post, followers: JSON, _ links: SiteLinks
     ) -> (to: JSON, cc: JSON) {
         let named = post.audience.map { JSON.string(links.person($0)) }
-        return switch post.visibilityElsewhere {
+        return switch post.portableVisibility {
         case .public: (.array([everybody]), .array([followers] + named))
         case .unlisted: (.array([followers]), .array([everybody] + named))
         case .private: (.array([followers]), .array(named))
@@ -145,7 +145,7 @@ extension MastodonFile {
 
 extension AccountExport.Post {
     /// The visibility for programs that do not know members-only posts, and would publish them.
-    var visibilityElsewhere: Visibility { details.isMembersOnly ? .direct : visibility }
+    var portableVisibility: Visibility { details.isMembersOnly ? .direct : visibility }
 
     /// The author's text, without what the message has for programs that know neither pictures nor polls.
     fileprivate var words: String {

@@ -66,7 +66,7 @@ enum StarlingFile {
         add("topic", post.topic.map { .string($0) })
         add("message", .string(post.message))
         add("id", .string(post.id))
-        add("visibility", .string(post.visibilityElsewhere.rawValue))
+        add("visibility", .string(post.portableVisibility.rawValue))
         if post.details.isMembersOnly { add("members_visibility", .string(post.visibility.rawValue)) }
         if !post.audience.isEmpty { add("audience", .array(post.audience.map { .name($0) })) }
         if !post.details.warning.isEmpty { add("warning", .string(post.details.warning)) }

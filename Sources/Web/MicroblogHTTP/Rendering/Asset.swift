@@ -34,8 +34,9 @@ package struct Asset: Sendable {
     package static let script = Asset("starling.js", "text/javascript; charset=utf-8", PageScript.bytes)
     /// The script of the post form. Only pages with that form load it.
     package static let composerScript = Asset("composer.js", "text/javascript; charset=utf-8", PageScript.composer)
-    /// The script with which the devices page subscribes to notifications.
+    /// The script of the forms that add or use a passkey.
     package static let passkeyScript = Asset("passkeys.js", "text/javascript; charset=utf-8", PageScript.passkeys)
+    /// The script with which the devices page subscribes to notifications.
     package static let pushScript = Asset("push.js", "text/javascript; charset=utf-8", PageScript.push)
     /// The service worker. It gets clicks past a dead machine, and shows a page of ours when no server responds.
     package static let worker = Asset("worker.js", "text/javascript; charset=utf-8", PageScript.worker)
