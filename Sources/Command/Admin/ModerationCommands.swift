@@ -180,11 +180,12 @@ struct AppealAnswer: ParsableArguments {
     @OptionGroup var connection: ConnectionOptions
 
     func send(isApproved: Bool) async throws {
-        try await OperatorStore.use(connection) {
+        let isReplaced = try await OperatorStore.use(connection) {
             try await $0.decisions.answer(
                 appealOf: TupleID(id), isApproved: isApproved, text: reason, by: .operator(operatorName))
         }
         Terminal.line("the appeal is \(isApproved ? "approved" : "rejected")")
+        if isReplaced { Terminal.line("a later decision is still in force") }
     }
 }
 
