@@ -62,3 +62,15 @@ class StageTests(unittest.TestCase):
             side() { touch $folder/started; stage inner sleep 300; }
             start_lane side; until [[ -f $folder/started ]]; do sleep 0.05; done; stage outer false""")
         self.assertEqual(code, 1, output)
+
+    def test_skipping_follows_the_order_of_the_output(self):
+        script = """
+            side() { use_idle_time; stage inner true; }
+            before=$(chrt -p $$; nice)
+            start_lane side; stage outer true; finish_lane side; stage last true; all_were_found
+            [[ $(chrt -p $$; nice) == "$before" ]]"""
+        order = ["outer", "inner", "last"]
+        for place, first in enumerate(order):
+            code, output = run(f"skip_to {first}" + script)
+            self.assertEqual(code, 0, output)
+            self.assertEqual([line[3:] for line in output.splitlines() if line.startswith("== ")], order[place:])
