@@ -42,6 +42,16 @@ struct InvitationTests {
         #expect(judge([]) == .wrong && judge(proof + [0]) == .wrong)
     }
 
+    @Test("A proof with any changed bit is refused")
+    func changedBits() throws {
+        let proof = try invite().proof
+        for bit in 0..<proof.count * 8 {
+            var changed = proof
+            changed[bit / 8] ^= UInt8(1) << (bit % 8)
+            #expect(judge(changed) == .wrong, "bit \(bit)")
+        }
+    }
+
     @Test("Its text is one word that shells take as it is, and is read whole or not at all")
     func text() throws {
         let invitation = try invite()

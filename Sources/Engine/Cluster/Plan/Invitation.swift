@@ -67,8 +67,8 @@ public struct Invitation: Equatable, Sendable {
         let (expires, shown) = (number(proof.prefix(4)), proof.dropFirst(4))
         let isKnown = operators.contains { inviting in
             guard let key = SharedKey.make(secretKey: keys.secretKey, publicKey: inviting.bytes) else { return false }
-            // Compare all bytes, so that the time does not reveal which one is wrong.
-            return zip(code(name, expires, key), shown).reduce(0) { $0 | $1.0 ^ $1.1 } == 0
+            // Compare all bytes, so that the time does not reveal which one is wrong. In Swift, `|` and `^` have the same precedence.
+            return zip(code(name, expires, key), shown).reduce(0) { $0 | ($1.0 ^ $1.1) } == 0
         }
         guard isKnown else { return .wrong }
         return now < expires ? .good : .expired
