@@ -18,7 +18,8 @@ struct ClusterStatusCommand: AsyncParsableCommand {
     var json = false
 
     func run() async throws {
-        let text = try await connection.withClient { client in try await client.status() }
+        let text = try await connection.withClient { client in try await Self.recentStatus { try await client.status() }
+        }
         let status = try ClusterStatus.read(text)
         json ? Terminal.line(text) : show(status)
         guard status.leader != nil else {
@@ -28,6 +29,14 @@ struct ClusterStatusCommand: AsyncParsableCommand {
                     + "running?"
             )
         }
+    }
+
+    /// Asks once more if the status has no leader, because it may be older than an election that has just ended.
+    static func recentStatus(_ ask: () async throws -> String) async throws -> String {
+        let text = try await ask()
+        guard try ClusterStatus.read(text).leader == nil else { return text }
+        try await Task.sleep(for: ClusterStatus.renewedEvery * 2)
+        return try await ask()
     }
 
     private func show(_ status: ClusterStatus) {
