@@ -35,6 +35,7 @@ struct ClusterStatusCommand: AsyncParsableCommand {
     static func recentStatus(_ ask: () async throws -> String) async throws -> String {
         let text = try await ask()
         guard try ClusterStatus.read(text).leader == nil else { return text }
+        // The next status is due within one interval. The second one allows for a busy server.
         try await Task.sleep(for: ClusterStatus.renewedEvery * 2)
         return try await ask()
     }

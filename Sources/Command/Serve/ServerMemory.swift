@@ -62,7 +62,7 @@ enum ServerMemory {
         // Makes glibc return the memory of pictures and other large bodies to the system as soon as it is free. By default, glibc keeps such blocks
         // after the first one: a server that had received 10 GB of pictures kept 140 MB.
         mallopt(M_MMAP_THRESHOLD, 1 << 20)
-        // Otherwise, glibc returns the memory of each response of some KiB, and asks for it again for the next one. That was a tenth of the work for a
+        // Otherwise, glibc returns the memory of each response of some KiB, and asks for it again for the next one. These calls take a tenth of the time of a
         // timeline. The server returns free memory itself after a while.
         mallopt(M_TRIM_THRESHOLD, 1 << 20)
         // glibc merges its fast bins before it allocates 1 KiB or more, as every request does. That costs more than the bins save.
